@@ -23,7 +23,7 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 static REQUESTS: Semaphore = Semaphore::const_new(BUDGET_BYTES);
 static REPLIES: Semaphore = Semaphore::const_new(BUDGET_BYTES);
 
-/// Returns its share of the budget when it is dropped.
+/// The bytes of a request or a reply. A large one holds a share of the budget until it is dropped.
 #[derive(Default)]
 pub(crate) struct Body {
     bytes: Vec<u8>,
@@ -88,7 +88,7 @@ impl AsRef<[u8]> for Body {
     }
 }
 
-/// An empty body stands for an object without fields.
+/// Parses a JSON request. An empty body stands for an object without fields.
 pub(crate) fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Refusal> {
     Ok(serde_json::from_slice(if body.is_empty() { b"{}" } else { body })?)
 }

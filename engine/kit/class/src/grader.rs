@@ -25,6 +25,21 @@ struct State {
     failure: Option<Text>,
 }
 
+/// How far the gradebook has followed the changes.
+pub(crate) struct Progress {
+    /// A number that changes with each run.
+    pub revision: u64,
+    /// Whether nothing has changed since the last run began.
+    pub is_current: bool,
+}
+
+/// A run of the grader that is due.
+pub(crate) struct Turn {
+    /// The number of changes that the run sees.
+    changes: u64,
+    pub language: Language,
+}
+
 impl Grader {
     pub fn new(folder: &Folder, language: Language) -> Grader {
         // The first run replaces an overview that cannot be read.
@@ -33,11 +48,13 @@ impl Grader {
         Grader { state: Mutex::new(state), changed: Condvar::new() }
     }
 
+    /// Notes a change that can wait for the pause between two runs.
     pub fn grade_soon(&self) {
         self.state.lock().changes += 1;
         self.changed.notify_all();
     }
 
+    /// Notes a change that ends the pause.
     pub fn grade_now(&self) {
         let mut state = self.state.lock();
         state.changes += 1;
@@ -49,10 +66,9 @@ impl Grader {
         Arc::clone(&self.state.lock().overview)
     }
 
-    /// Returns a number that changes with each run, and whether nothing has happened since that run began.
-    pub fn progress(&self) -> (u64, bool) {
+    pub fn progress(&self) -> Progress {
         let state = self.state.lock();
-        (state.graded, state.graded == state.changes)
+        Progress { revision: state.graded, is_current: state.graded == state.changes }
     }
 
     /// Waits until the gradebook's files have everything up to now, in this language.
@@ -67,8 +83,8 @@ impl Grader {
         state.failure.clone().map_or(Ok(()), Err)
     }
 
-    /// Returns the number of changes that the next run sees, and its language.
-    pub fn wait_for_turn(&self, pause: Duration) -> (u64, Language) {
+    /// Waits until there is something to grade. Only an urgent change ends the pause early. A failed run is repeated.
+    pub fn wait_for_turn(&self, pause: Duration) -> Turn {
         let mut state = self.state.lock();
         self.changed.wait_while_for(&mut state, |state| !state.is_urgent, pause);
         if state.failure.is_some() {
@@ -76,13 +92,13 @@ impl Grader {
         }
         self.changed.wait_while(&mut state, |state| state.graded == state.changes);
         state.is_urgent = false;
-        (state.changes, state.language)
+        Turn { changes: state.changes, language: state.language }
     }
 
-    /// Stores the result of a run that has seen this number of changes, and wakes those who wait for it.
-    pub fn finish_turn(&self, changes: u64, result: Result<Overview, Text>) {
+    /// Stores the result of a run, and wakes those who wait for it.
+    pub fn finish_turn(&self, turn: Turn, result: Result<Overview, Text>) {
         let mut state = self.state.lock();
-        state.graded = changes;
+        state.graded = turn.changes;
         match result {
             Ok(overview) => {
                 state.overview = Arc::new(overview);

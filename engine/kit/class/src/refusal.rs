@@ -6,6 +6,9 @@ use labkit_text::{Text, text};
 use labkit_work::{BYTES_MAX, RECORDS_MAX, WorkError};
 use warp::http::StatusCode;
 
+/// A parser's error can quote the request, so it is cut after this many characters.
+const QUOTED_ERROR_LENGTH_MAX: usize = 200;
+
 #[derive(Debug)]
 pub(crate) struct Refusal {
     pub status: StatusCode,
@@ -105,7 +108,7 @@ impl From<WorkError> for Refusal {
 
 impl From<serde_json::Error> for Refusal {
     fn from(error: serde_json::Error) -> Refusal {
-        let error: String = error.to_string().chars().take(200).collect();
+        let error: String = error.to_string().chars().take(QUOTED_ERROR_LENGTH_MAX).collect();
         Refusal::invalid(text!("The request is damaged, so nothing was stored: {error}"))
     }
 }

@@ -5,7 +5,7 @@ use labkit_text::{Text, text};
 
 use crate::protocol::RosterEffect;
 
-/// `after` has the same members first, followed by the new ones.
+/// Lists who was added, changed or dropped. `after` has the same members first, followed by the new ones.
 pub(crate) fn effect(before: &[Member], after: &[Member]) -> RosterEffect {
     let label = |member: &Member| format!("{} {}", member.student.id, member.student.name).trim().to_owned();
     let mut effect =
@@ -20,7 +20,7 @@ pub(crate) fn effect(before: &[Member], after: &[Member]) -> RosterEffect {
     effect
 }
 
-/// Returns `None` if nothing has changed that the wall shows.
+/// Describes the changes to a member. Returns `None` if nothing has changed that the wall shows.
 pub(crate) fn describe_change(before: &Member, after: &Member) -> Option<Text> {
     let mut parts = Vec::new();
     if before.has_left() != after.has_left() {

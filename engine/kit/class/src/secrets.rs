@@ -5,6 +5,8 @@ use ring::rand::SystemRandom;
 
 /// Length of a secret, in hexadecimal digits.
 const SECRET_LENGTH: usize = 32;
+/// Length of a whole digest, in hexadecimal digits.
+const SHA256_LENGTH: usize = 64;
 
 pub(crate) fn random_bytes() -> [u8; 32] {
     ring::rand::generate(&SystemRandom::new()).expect("the system has random numbers").expose()
@@ -37,5 +39,6 @@ pub(crate) fn digest(bytes: &[u8], length: usize) -> String {
 
 /// Compares the digests, so that the time of the comparison says nothing about the token.
 pub(crate) fn is_same_token(expected: &str, given: &str) -> bool {
-    !expected.is_empty() && digest(expected.as_bytes(), 64) == digest(given.as_bytes(), 64)
+    let full_digest = |token: &str| digest(token.as_bytes(), SHA256_LENGTH);
+    !expected.is_empty() && full_digest(expected) == full_digest(given)
 }

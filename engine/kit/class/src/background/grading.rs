@@ -17,13 +17,13 @@ const RETRY_PAUSE: Duration = Duration::from_secs(60);
 pub(super) fn run(room: &Room) -> ! {
     let mut pause = Duration::ZERO;
     loop {
-        let (changes, language) = room.grader.wait_for_turn(pause);
+        let turn = room.grader.wait_for_turn(pause);
         let start = Instant::now();
         let read = || Overview::read(&room.folder.gradebook()).map_err(|error| Text::of_io_error(&error));
-        let result = room.host.grade(language).and_then(|()| read());
+        let result = room.host.grade(turn.language).and_then(|()| read());
         pause = (PAUSE_FACTOR * start.elapsed()).max(if result.is_ok() { PAUSE_MIN } else { RETRY_PAUSE });
         let problem = |why: &Text| text!("the gradebook is out of date, because grading has failed: {why}");
         room.set_problem(Subject::Grading, result.as_ref().err().map(problem));
-        room.grader.finish_turn(changes, result);
+        room.grader.finish_turn(turn, result);
     }
 }

@@ -16,23 +16,33 @@ use crate::room::{Room, Subject};
 const FILES_INTERVAL: Duration = Duration::from_millis(500);
 const COURSE_INTERVAL: Duration = Duration::from_secs(2);
 
-/// The inode, the size and the time of a file.
-type Stamp = Option<(u64, u64, SystemTime)>;
+/// The metadata that changes when a file is edited or replaced.
+#[derive(Clone, PartialEq)]
+struct Stamp {
+    inode: u64,
+    size: u64,
+    modified: SystemTime,
+}
+
+impl Stamp {
+    /// Returns `None` for a file that is missing or unreadable.
+    fn of(path: &Path) -> Option<Stamp> {
+        let metadata = path.metadata().ok()?;
+        Some(Stamp { inode: metadata.ino(), size: metadata.len(), modified: metadata.modified().ok()? })
+    }
+}
 
 /// Reports a change of some files once they have stayed the same for one interval, so that none is read half written.
 #[derive(Default)]
 struct Watch {
-    reported: Option<Vec<Stamp>>,
-    last: Vec<Stamp>,
+    reported: Option<Vec<Option<Stamp>>>,
+    last: Vec<Option<Stamp>>,
 }
 
 impl Watch {
-    fn has_changed(&mut self, paths: &[PathBuf]) -> bool {
-        let stamp = |path: &Path| {
-            let metadata = path.metadata().ok()?;
-            Some((metadata.ino(), metadata.len(), metadata.modified().ok()?))
-        };
-        let stamps: Vec<_> = paths.iter().map(|path| stamp(path)).collect();
+    /// Looks at the files again, and returns whether there is a change to report.
+    fn poll(&mut self, paths: &[PathBuf]) -> bool {
+        let stamps: Vec<_> = paths.iter().map(|path| Stamp::of(path)).collect();
         if stamps != self.last {
             self.last = stamps;
             return false;
@@ -43,6 +53,7 @@ impl Watch {
     }
 }
 
+/// Reloads the roster and the policy after an edit, and starts the grader when a grade may have changed.
 pub(super) fn files(room: &Room) -> ! {
     let folder = &room.folder;
     let mut roster = Watch::default();
@@ -51,16 +62,17 @@ pub(super) fn files(room: &Room) -> ! {
     let mut last_time = Timestamp::now();
     loop {
         sleep(FILES_INTERVAL);
-        let has_new_roster = roster.has_changed(&roster_files(folder.path()));
+        let has_new_roster = roster.poll(&roster_files(folder.path()));
         if has_new_roster {
             room.reload_roster();
         }
-        if policy.has_changed(&[folder.policy()]) || has_new_roster {
+        let has_new_policy = policy.poll(&[folder.policy()]);
+        if has_new_policy || has_new_roster {
             room.reload_policy();
         }
         // Commands record their changes, and the sheet of the answers can be edited in place.
         let has_decision =
-            decisions.has_changed(&[folder.changes_file(), folder.gradebook().join(AnswerSheet::FILE)]);
+            decisions.poll(&[folder.changes_file(), folder.gradebook().join(AnswerSheet::FILE)]);
         let now = Timestamp::now();
         if has_new_roster || has_decision || has_deadline_between(room, last_time, now) {
             room.grader.grade_now();
@@ -82,6 +94,7 @@ fn has_deadline_between(room: &Room, earlier: Timestamp, now: Timestamp) -> bool
     deadlines.iter().any(|deadline| (earlier..now).contains(deadline))
 }
 
+/// Replaces the course after an edit, or when a lab is released.
 pub(super) fn course(room: &Room) -> ! {
     loop {
         sleep(COURSE_INTERVAL);

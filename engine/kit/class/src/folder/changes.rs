@@ -69,7 +69,7 @@ impl Folder {
         file.write_all((serde_json::to_string(&change)? + "\n").as_bytes())
     }
 
-    /// Returns the oldest first. A line that a crash has cut is skipped.
+    /// Returns the changes, the oldest first. A line that a crash has cut is skipped.
     pub(crate) fn changes(&self) -> io::Result<Vec<Change>> {
         let bytes = match fs::read(self.changes_file()) {
             Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),

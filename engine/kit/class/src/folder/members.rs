@@ -15,7 +15,7 @@ impl Folder {
         Members::read(&self.0)
     }
 
-    /// The file is read for every request, so that another process can revoke a link.
+    /// Reads a member. This happens for every request, so that another process can revoke a link.
     pub(crate) fn member(&self, key: &str) -> io::Result<Option<Member>> {
         Member::read(&self.0, key)
     }

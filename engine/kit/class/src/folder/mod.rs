@@ -31,7 +31,7 @@ impl Folder {
         path.join(SETTINGS).is_file().then(|| Folder(path.to_owned()))
     }
 
-    /// Only the owner can read it, also if it has existed before.
+    /// Creates or opens the folder of a class, and makes it private to its owner.
     pub fn create(path: &Path) -> io::Result<Folder> {
         DirBuilder::new().recursive(true).mode(0o700).create(path.join(WORK))?;
         match fs::set_permissions(path, Permissions::from_mode(0o700)) {

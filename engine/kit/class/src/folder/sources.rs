@@ -70,6 +70,8 @@ fn link(place: &Path, file: &Path) -> io::Result<Option<PathBuf>> {
     Ok(set_aside)
 }
 
+/// Removes a roster or a policy from the folder. Returns its new path if it was renamed instead.
+///
 /// A file of the folder itself may have edits from the wall, so it is kept unless it equals its successor.
 fn remove(place: &Path, successor: Option<&[u8]>) -> io::Result<Option<PathBuf>> {
     let Ok(metadata) = place.symlink_metadata() else { return Ok(None) };
@@ -81,7 +83,7 @@ fn remove(place: &Path, successor: Option<&[u8]>) -> io::Result<Option<PathBuf>>
     Ok(Some(kept))
 }
 
-/// A relative link stays valid if the class moves together with its files.
+/// Returns the path from a folder to a target. A relative link stays valid if the class moves together with its files.
 fn relative(folder: &Path, target: &Path) -> PathBuf {
     let shared = folder.components().zip(target.components()).take_while(|(one, other)| one == other).count();
     let up = folder.components().skip(shared).map(|_| Path::new(".."));

@@ -28,14 +28,27 @@ pub(crate) struct Policy {
     pub rules: Rules,
 }
 
+/// A policy, with the problems of the entries that had to be left out.
+pub(crate) struct LenientPolicy {
+    pub policy: Policy,
+    problems: Vec<Diagnostic>,
+}
+
+impl LenientPolicy {
+    /// Fails unless every entry is usable.
+    pub fn without_problems(self) -> Result<Policy, Text> {
+        if self.problems.is_empty() { Ok(self.policy) } else { Err(describe_problems(&self.problems)) }
+    }
+}
+
 impl Policy {
-    /// Also returns the problems that leave the other entries usable.
+    /// Parses a policy. A mistake in one entry leaves the other entries usable.
     pub fn parse_leniently(
         name: &str,
         bytes: &[u8],
         labs: &[KnownLab],
         roster: &Roster,
-    ) -> Result<(Policy, Vec<Diagnostic>), Text> {
+    ) -> Result<LenientPolicy, Text> {
         let source = Document::text(name, bytes).map_err(|problem| describe_problems(&[problem]))?;
         let files = MemoryFiles([(name.to_owned(), bytes.to_vec())].into());
         let file = PolicyFile::load(&files, name).map_err(|problems| describe_problems(&problems))?;
@@ -46,11 +59,8 @@ impl Policy {
             .iter()
             .map(|entry| roster.current_id(&entry.student.0).to_owned())
             .collect();
-        Ok((Policy { source, typed: Some(file.policy().clone()), students, rules }, problems))
-    }
-
-    pub fn without_problems((policy, problems): (Policy, Vec<Diagnostic>)) -> Result<Policy, Text> {
-        if problems.is_empty() { Ok(policy) } else { Err(describe_problems(&problems)) }
+        let policy = Policy { source, typed: Some(file.policy().clone()), students, rules };
+        Ok(LenientPolicy { policy, problems })
     }
 
     pub fn source(&self) -> &str {

@@ -155,7 +155,7 @@ mod tests {
         .unwrap();
         enrolled(class.path(), &mut roster).unwrap();
         Policy::parse_leniently("policy", source.as_bytes(), &[web()], &roster)
-            .and_then(Policy::without_problems)
+            .and_then(|parsed| parsed.without_problems())
             .unwrap()
     }
 

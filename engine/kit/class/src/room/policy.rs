@@ -8,25 +8,25 @@ use std::sync::Arc;
 
 use labkit_grader::Roster;
 use labkit_grader::class_folder::{Member, enrolled, shown_path, write_synced};
-use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 
 use super::{Room, Subject};
 use crate::folder::{Author, Change, Folder};
-use crate::policy::{Edit, Policy};
+use crate::policy::{Edit, LenientPolicy, Policy};
 use crate::refusal::Refusal;
 
 impl Room {
+    /// Puts the policy's file in force. If it cannot be used, falls back on its last good version, and tells the wall.
     pub(crate) fn reload_policy(&self) {
         let _editing = self.editing_policy.lock();
-        let Err(problem) = self.read_policy() else {
+        let Err(problem) = self.adopt_policy_file() else {
             self.set_problem(Subject::Policy, None);
             return;
         };
         if let Ok(bytes) = fs::read(self.folder.good_policy())
-            && let Ok((good, _)) = self.parse_leniently(&bytes)
+            && let Ok(good) = self.parse_leniently(&bytes)
         {
-            *self.policy.lock() = Arc::new(good);
+            *self.policy.lock() = Arc::new(good.policy);
         }
         let problem = text!("the policy cannot be used, so its last good version stays in force: {problem}");
         self.set_problem(Subject::Policy, Some(problem));
@@ -40,7 +40,7 @@ impl Room {
         let _editing = self.editing_policy.lock();
         if self.folder.policy().exists() {
             let unusable = |problem| Refusal::conflict(text!("Correct the policy's file first: {problem}"));
-            self.read_policy().map_err(unusable)?;
+            self.adopt_policy_file().map_err(unusable)?;
         }
         let policy = self.policy.lock().clone();
         let edited = policy.edited_source(&decide(&policy)?);
@@ -63,7 +63,8 @@ impl Room {
         self.reload_policy();
     }
 
-    fn read_policy(&self) -> Result<(), Text> {
+    /// Reads the policy's file and puts it in force. A class that has never had a policy needs no file.
+    fn adopt_policy_file(&self) -> Result<(), Text> {
         let path = self.folder.policy();
         let bytes = match fs::read(&path) {
             Ok(bytes) => bytes,
@@ -86,7 +87,7 @@ impl Room {
         Ok(())
     }
 
-    /// Returns whether it differs from the last good one.
+    /// Puts a policy in force, and stores it as the last good one. Returns whether it differs from the one before.
     fn adopt_policy(&self, policy: Policy) -> std::io::Result<bool> {
         let kept = self.folder.good_policy();
         let is_new = fs::read(&kept).ok().as_deref() != Some(policy.source().as_bytes());
@@ -98,10 +99,10 @@ impl Room {
     }
 
     fn parse_policy(&self, bytes: &[u8]) -> Result<Policy, Text> {
-        Policy::without_problems(self.parse_leniently(bytes)?)
+        self.parse_leniently(bytes)?.without_problems()
     }
 
-    fn parse_leniently(&self, bytes: &[u8]) -> Result<(Policy, Vec<Diagnostic>), Text> {
+    fn parse_leniently(&self, bytes: &[u8]) -> Result<LenientPolicy, Text> {
         let labs: Vec<_> = self.course().labs.iter().map(|lab| lab.known.clone()).collect();
         let mut roster = Roster::default();
         enrolled(self.folder.path(), &mut roster).map_err(|error| Text::of_io_error(&error))?;

@@ -14,7 +14,7 @@ use crate::roster::{describe_change, effect};
 const NAMED_MAX: usize = 10;
 
 impl Room {
-    /// A roster with a mistake changes nothing.
+    /// Reads the roster again, and updates the members. A roster with a mistake changes nothing.
     pub(crate) fn reload_roster(&self) {
         let followed = match read_roster(self.folder.path()) {
             Ok(roster) if roster.students().is_empty() => Ok(()),
@@ -26,6 +26,7 @@ impl Room {
         self.set_problem(Subject::Roster, followed.err().map(problem));
     }
 
+    /// Adds, changes and drops members so that they match a roster. A workshop thereby becomes a class.
     pub(crate) fn follow(&self, roster: &Roster, by: &Author) -> Result<RosterEffect, Refusal> {
         if self.settings().workshop_token.is_some() {
             self.change_settings(|settings| {
@@ -58,13 +59,20 @@ impl Room {
             self.host.warn(damage.clone());
             self.record(Change::new(by, damage));
         }
-        if !effect.left.is_empty() {
-            let mut names = effect.left[..effect.left.len().min(NAMED_MAX)].join(", ");
-            names += if effect.left.len() > NAMED_MAX { ", …" } else { "" };
-            self.host.warn(text!(
-                "no longer on the roster: {names}. Their work is kept, but they get no exams, and are not in the files to import"
-            ));
-        }
+        self.warn_about_dropped(&effect.left);
         Ok(effect)
+    }
+
+    fn warn_about_dropped(&self, students: &[String]) {
+        if students.is_empty() {
+            return;
+        }
+        let mut names = students[..students.len().min(NAMED_MAX)].join(", ");
+        if students.len() > NAMED_MAX {
+            names += ", …";
+        }
+        self.host.warn(text!(
+            "no longer on the roster: {names}. Their work is kept, but they get no exams, and are not in the files to import"
+        ));
     }
 }

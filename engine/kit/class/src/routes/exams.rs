@@ -17,14 +17,12 @@ use crate::secrets::pass;
 
 const COOKIE_NAME: &str = "labkit-exam";
 
-/// Rejects the request if the files may be served.
+/// Answers a request for a file of an exam with a refusal or a redirect. If the file may be served, returns a
+/// `Rejection`, with which warp goes on to the route that serves it.
 pub(super) async fn guard(room: Arc<Room>, path: Peek, headers: HeaderMap) -> Result<Response, Rejection> {
     let (lab, file) = path.as_str().split_once('/').unwrap_or((path.as_str(), ""));
-    let cookies = headers.get_all(COOKIE).into_iter().filter_map(|value| value.to_str().ok());
-    let mut cookies = cookies.flat_map(|value| value.split(';'));
-    let cookie = cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE_NAME)?.strip_prefix('='));
     let lab = lab.to_owned();
-    let credential = token(&headers).or(cookie).unwrap_or_default().to_owned();
+    let credential = token(&headers).or(exam_cookie(&headers)).unwrap_or_default().to_owned();
     if let Err(refusal) = on_thread(move || room.admit_to_exam(&lab, &credential)).await {
         let language = language(&headers);
         let is_page = header(&headers, ACCEPT).is_some_and(|kinds| kinds.starts_with("text/html"));
@@ -41,6 +39,14 @@ pub(super) async fn guard(room: Arc<Room>, path: Peek, headers: HeaderMap) -> Re
     Err(warp::reject::not_found())
 }
 
+fn exam_cookie(headers: &HeaderMap) -> Option<&str> {
+    let lines = headers.get_all(COOKIE).into_iter().filter_map(|value| value.to_str().ok());
+    let mut cookies = lines.flat_map(|line| line.split(';'));
+    cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE_NAME)?.strip_prefix('='))
+}
+
+/// Shows a refusal as a page.
+///
 /// A browser loses the cookie when it restarts. The page's script gets a new one with the student's link.
 fn page(refusal: Refusal, path: &str, language: Language) -> Response {
     let root = "../".repeat(2 + path.matches('/').count());
@@ -64,6 +70,7 @@ fn page(refusal: Refusal, path: &str, language: Language) -> Response {
 /// Sets the cookie. An empty token withdraws it.
 pub(super) fn with_pass(room: &Room, token: &str, response: Response) -> Response {
     let settings = room.settings();
+    // The part after `SCHEME://HOST/`.
     let root = settings.url.splitn(4, '/').nth(3).unwrap_or_default();
     let secure = if settings.url.starts_with("https:") { "; Secure" } else { "" };
     let cookie =

@@ -12,6 +12,7 @@ use crate::refusal::Refusal;
 /// In characters.
 const COMMENT_LENGTH_MAX: usize = 5000;
 
+/// Lists the questions that this member of the staff may mark.
 pub(super) fn questions(staff: &Staff<'_>, _: Empty) -> Result<Vec<Question>, Refusal> {
     let sheet = AnswerSheet::of_class(staff.room.folder.path())?;
     let overview = staff.room.grader.overview();
@@ -28,6 +29,7 @@ pub(super) fn questions(staff: &Staff<'_>, _: Empty) -> Result<Vec<Question>, Re
     Ok(of_questions.filter(|answers| staff.may_mark(&answers[0].lab)).map(question).collect())
 }
 
+/// Lists the answers to a question, with their marks.
 pub(super) fn of_question(
     staff: &Staff<'_>,
     request: QuestionRequest,
@@ -51,6 +53,7 @@ pub(super) fn of_question(
     Ok(answers.map(shown).collect())
 }
 
+/// Stores the points and the comment for an answer, unless somebody else has marked it in the meantime.
 pub(super) fn mark(staff: &Staff<'_>, request: MarkRequest) -> Result<Empty, Refusal> {
     let MarkRequest { key, seen, marking } = request;
     let overview = staff.room.grader.overview();

@@ -11,6 +11,7 @@ use crate::refusal::Refusal;
 const EXTRA_MINUTES_MAX: u32 = 7 * 24 * 60;
 const SITTINGS_MAX: usize = 200;
 
+/// Sets or removes the times of an exam. Without a closing time, it lasts as long as the lab says.
 pub(super) fn schedule(staff: &Staff<'_>, request: ExamRequest) -> Result<Empty, Refusal> {
     let duration = SignedDuration::from_mins(staff.room.lab(&request.lab)?.lab.minutes.into());
     let opens = request.opens;
@@ -37,7 +38,7 @@ pub(super) fn set_sitting(staff: &Staff<'_>, request: SittingRequest) -> Result<
     } else {
         text!("set a sitting: {times}")
     };
-    change_schedule(staff, &lab, what, |exam| place(&mut exam.sittings, sitting))
+    change_schedule(staff, &lab, what, |exam| update_sittings(&mut exam.sittings, sitting))
 }
 
 pub(super) fn give_extra_time(staff: &Staff<'_>, request: ExtraTimeRequest) -> Result<Empty, Refusal> {
@@ -64,6 +65,7 @@ fn change_schedule(
     Ok(Empty {})
 }
 
+/// Formats the times for the record of changes. Fails if they are in the wrong order.
 fn describe_times(opens: Timestamp, closes: Timestamp) -> Result<String, Refusal> {
     if closes <= opens {
         return Err(Refusal::invalid(text!("An exam must close after it opens.")));
@@ -75,8 +77,8 @@ fn is_for_nobody(sitting: &Sitting) -> bool {
     sitting.sections.is_empty() && sitting.students.is_empty()
 }
 
-/// Adds, replaces or removes a sitting.
-fn place(sittings: &mut Vec<Sitting>, mut sitting: Sitting) -> Result<(), Refusal> {
+/// Adds a sitting whose id is 0, and replaces the one with any other id. A sitting for nobody is removed.
+fn update_sittings(sittings: &mut Vec<Sitting>, mut sitting: Sitting) -> Result<(), Refusal> {
     if sitting.id == 0 {
         if is_for_nobody(&sitting) {
             return Err(Refusal::invalid(text!("Choose a section or a student for the sitting.")));

@@ -7,7 +7,7 @@ use super::names::Names;
 use crate::protocol::{CheckFindings, Findings, FindingsRequest, StudentGroup};
 use crate::refusal::Refusal;
 
-/// A lab that nobody has worked on has none.
+/// Returns the findings of a lab. A lab that nobody has worked on has none.
 pub(super) fn of_lab(staff: &Staff<'_>, request: FindingsRequest) -> Result<Findings, Refusal> {
     let overview = staff.room.grader.overview();
     let names = Names::read(staff.room)?;

@@ -60,7 +60,7 @@ pub(super) fn release(staff: &Staff<'_>, request: ReleaseRequest) -> Result<Empt
     Ok(Empty {})
 }
 
-/// Returns the latest first.
+/// Returns the recorded changes, the latest first.
 pub(super) fn changes(staff: &Staff<'_>, _: Empty) -> Result<Vec<RecordedChange>, Refusal> {
     let names = Names::read(staff.room)?;
     let shown = |Change { at, by, what, student, lab }| RecordedChange {
@@ -86,6 +86,7 @@ impl Staff<'_> {
         Ok(fs::read(self.room.folder.gradebook().join(known))?)
     }
 
+    /// Lists the gradebook's files that can be downloaded. Before the first run of the grader, there are none.
     fn files(&self) -> Vec<String> {
         let folder = self.room.folder.gradebook();
         let entries = fs::read_dir(folder.join("import")).into_iter().flatten().flatten();

@@ -1,6 +1,4 @@
-//! What the staff does during a class.
-
-use std::fmt::Write;
+//! The requests of the staff during a lecture: raised hands, announcements, and the QR code for joining.
 
 use jiff::Timestamp;
 use labkit_text::text;
@@ -39,6 +37,7 @@ pub(super) fn announce(staff: &Staff<'_>, request: AnnounceRequest) -> Result<Em
     Ok(Empty {})
 }
 
+/// Dismisses the notice that the class has moved to another address.
 pub(super) fn dismiss_move(staff: &Staff<'_>, _: Empty) -> Result<Empty, Refusal> {
     staff.room.change_settings(|settings| {
         settings.former_url = None;
@@ -55,7 +54,7 @@ impl Staff<'_> {
         for y in 0..code.size() {
             for x in 0..code.size() {
                 if code.get_module(x, y) {
-                    let _ = write!(path, "M{},{}h1v1h-1z", x + QR_MARGIN, y + QR_MARGIN);
+                    path += &format!("M{},{}h1v1h-1z", x + QR_MARGIN, y + QR_MARGIN);
                 }
             }
         }

@@ -23,6 +23,7 @@ pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<Vec<ToReview>, Refusal
     Ok(staff.room.grader.overview().concerns.iter().map(entry).collect())
 }
 
+/// Marks entries as settled, or reopens them.
 pub(super) fn settle(staff: &Staff<'_>, request: SettleRequest) -> Result<Empty, Refusal> {
     let overview = staff.room.grader.overview();
     let names = Names::read(staff.room)?;
@@ -50,6 +51,8 @@ pub(super) fn settle(staff: &Staff<'_>, request: SettleRequest) -> Result<Empty,
     Ok(Empty {})
 }
 
+/// Chooses the version of a student's work that is graded, or withdraws that choice.
+///
 /// Only a version that the last run has listed can be accepted.
 pub(super) fn accept(staff: &Staff<'_>, request: AcceptRequest) -> Result<Empty, Refusal> {
     let member = staff.member(&request.key)?;

@@ -9,6 +9,7 @@ use labkit_text::{Text, text};
 
 use super::{Staff, answers};
 use crate::folder::Author;
+use crate::grader::Progress;
 use crate::protocol::{
     ChoiceCount, Empty, Grading, Poll, Wall, WallExam, WallLab, WallStudent, WallTask, WallWork, WrongAnswer,
 };
@@ -117,7 +118,7 @@ impl Staff<'_> {
     }
 
     fn grading(&self) -> Grading {
-        let (revision, is_current) = self.room.grader.progress();
+        let Progress { revision, is_current } = self.room.grader.progress();
         let overview = self.room.grader.overview();
         let settings = self.room.settings();
         let open = overview

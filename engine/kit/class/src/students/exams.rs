@@ -13,6 +13,7 @@ use crate::secrets::{is_same_token, key_of, pass};
 use crate::session::Session;
 
 impl Room {
+    /// Describes an exam with the times that apply to a member, if it has any.
     pub(super) fn exam(&self, lab: &ClassLab, member: &Member, now: Timestamp) -> Option<Exam> {
         let window = self.exam_window(lab, member, now)?;
         let Window { opens, closes } = window;

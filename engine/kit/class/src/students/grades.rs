@@ -10,12 +10,15 @@ use crate::refusal::Refusal;
 use crate::room::{ClassLab, Room};
 
 impl Room {
+    /// Whether a student may see the grade of a lab.
+    ///
     /// The feedback of an exam would give it away to a student who has a sitting ahead.
     pub(super) fn is_released_to(&self, member: &Member, lab: &ClassLab, now: Timestamp) -> bool {
         self.settings().released.contains(lab.name())
             && self.exam_window(lab, member, now).is_none_or(|window| window.due() < now)
     }
 
+    /// Returns a student's deadlines and released grades. The total is shown once every lab that counts is released.
     pub(crate) fn own_grades(&self, member: &Member) -> OwnGrades {
         let overview = self.grader.overview();
         let policy = self.policy.lock().clone();
@@ -65,6 +68,8 @@ impl Room {
     }
 }
 
+/// Finds a member's row in the gradebook.
+///
 /// Until the next run of the grader, an ID that was just corrected may be that of another student's row.
 fn row_of<'a>(overview: &'a Overview, member: &Member) -> Option<&'a Row> {
     let student = &member.student;

@@ -35,6 +35,8 @@ pub(crate) fn tidy(typed: &str, length_max: usize) -> Result<String, Refusal> {
 }
 
 impl Room {
+    /// Returns the reply to a student who has joined.
+    ///
     /// `link` is the member whose link was opened, and `member` the one whom it leads to.
     pub(crate) fn welcome(&self, link: &Member, member: &Member) -> Welcome {
         let Student { id, name, .. } = &member.student;
@@ -75,6 +77,7 @@ impl Room {
         Ok(self.welcome(&member, &member))
     }
 
+    /// Handles the request that a student's page sends periodically: notes what the student does, and returns the news.
     pub(crate) fn pulse(&self, session: &mut Session, pulse: PulseRequest) -> Pulse {
         let now = Timestamp::now();
         session.seen = Some(now);

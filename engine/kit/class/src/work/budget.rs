@@ -10,13 +10,13 @@ const BUDGET_BYTES: u64 = 1 << 20;
 static BYTES_TAKEN: Mutex<u64> = Mutex::new(0);
 static RETURNED: Condvar = Condvar::new();
 
-/// It is returned when it is dropped.
+/// A part of the budget, which is returned when this is dropped.
 pub(super) struct Share {
     bytes: u64,
 }
 
 impl Share {
-    /// Waits while the budget is used up.
+    /// Takes a share, and waits while the budget is used up. Returns `None` for work that needs none.
     pub fn take(bytes: u64) -> Option<Share> {
         if bytes <= BYTES_USUAL {
             return None;

@@ -46,6 +46,8 @@ impl Store<'_> {
         })
     }
 
+    /// Reads the damaged file of the work again, for the entries that could not be placed.
+    ///
     /// A damaged line hides the entries that continue it. Once it has been sent again, they get their first receipts back.
     fn recover_orphans(&self, open: &mut OpenWork) -> Result<Changes, Refusal> {
         let file = class_work::work_file(&self.folder, self.lab);
@@ -57,7 +59,7 @@ impl Store<'_> {
         }
     }
 
-    /// Returns all lines.
+    /// Returns all records of the work as lines, without their receipts.
     pub fn records(&mut self) -> Result<String, Refusal> {
         let open = self.open(0)?;
         let part = part_in_mode(&open.work, self.is_exam);
