@@ -9,6 +9,8 @@ use labkit_text::{Language, text};
 
 /// Exit code of a process that SIGPIPE has ended, as shells report it.
 const EXIT_READER_GONE: i32 = 141;
+/// A narrower terminal is treated as if it had this many columns.
+const WIDTH_MIN: usize = 24;
 
 #[derive(Debug)]
 struct StandardStreams(Language);
@@ -27,6 +29,7 @@ impl Terminal for StandardStreams {
     }
 
     fn write_error(&self, text: &str) {
+        // There is nowhere else to report a failure.
         let _ = stderr().write_all(text.as_bytes());
     }
 }
@@ -49,7 +52,7 @@ pub fn resized(screen: &Screen) -> Screen {
     let size = terminal_size::terminal_size_of(stdout());
     let width = size.map(|(width, _)| width.0.into()).or_else(|| variable("COLUMNS")?.parse().ok());
     Screen {
-        width: width.filter(|width| *width > 0).unwrap_or(screen.width).max(24),
+        width: width.filter(|width| *width > 0).unwrap_or(screen.width).max(WIDTH_MIN),
         height: size.map_or(screen.height, |(_, height)| height.0.into()),
         ..screen.clone()
     }

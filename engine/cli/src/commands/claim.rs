@@ -4,7 +4,7 @@ use clap::Args;
 use labkit_real_cluster::{DEFAULT_PROBE_IMAGE, claim, release};
 use labkit_screen::{Exit, Outcome, Screen};
 use labkit_text::text;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::real_cluster::failure;
 
@@ -21,13 +21,21 @@ pub struct ClaimArguments {
     pub probe_image: String,
 }
 
+#[derive(Serialize)]
+struct ClaimJson<'a> {
+    context: &'a str,
+    claimed: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    version: Option<&'a str>,
+}
+
 pub fn run(screen: &Screen, arguments: &ClaimArguments) -> Outcome {
     let context = &arguments.context;
     if arguments.release {
         let notify = |notice: labkit_real_cluster::Notice| screen.print_error(notice.message(context));
         release(context, &notify).map_err(|error| failure(context, &error))?;
         if screen.json {
-            screen.print(json!({"context": context, "claimed": false}).to_string());
+            screen.print_json_line(&ClaimJson { context, claimed: false, version: None });
         } else {
             screen.print(text!("labkit no longer writes to the cluster {context}."));
         }
@@ -35,7 +43,7 @@ pub fn run(screen: &Screen, arguments: &ClaimArguments) -> Outcome {
     }
     let cluster = claim(context, &arguments.probe_image).map_err(|error| failure(context, &error))?;
     if screen.json {
-        screen.print(json!({"context": context, "claimed": true, "version": cluster.version}).to_string());
+        screen.print_json_line(&ClaimJson { context, claimed: true, version: Some(&cluster.version) });
         return Ok(Exit::Passed);
     }
     screen.print(text!("The cluster {cluster} is claimed for labkit."));

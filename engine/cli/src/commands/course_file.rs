@@ -15,7 +15,8 @@ pub(super) fn add_to_its_course(folder: &Path) -> Option<String> {
     add_to_course(&course.join("course.yaml"), lab.strip_prefix(&course).ok()?)
 }
 
-/// Adds a lab to the `course.yaml` above it, and returns the id of its session.
+/// Adds a lab to the `course.yaml` above it, and returns the id of its session. Returns `None` if the file
+/// cannot be read, edited or written. That is no error: the lab also runs by its path.
 pub(super) fn add_to_course(file: &Path, lab: &Path) -> Option<String> {
     // The file may be a link, which must stay one.
     let file = file.canonicalize().ok()?;

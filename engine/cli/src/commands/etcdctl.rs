@@ -31,6 +31,7 @@ pub fn run(arguments: &[OsString]) -> ! {
     std::process::exit(labkit_sim::run(Pace::Wall, 0, async |world| ctl::run_process(&world, &words).await))
 }
 
+/// Whether a flag or an environment variable says which etcd to connect to.
 fn selects_cluster(arguments: &[&str]) -> bool {
     flag_names(arguments).any(|flag| CONNECTION_FLAGS.contains(&flag))
         || CONNECTION_FLAGS.iter().any(|flag| variable(&format!("ETCDCTL_{}", flag.to_uppercase())).is_some())

@@ -17,7 +17,7 @@ pub fn run(arguments: &[OsString]) -> ! {
     }))
 }
 
-/// Like all messages of kubectl, the error is in English.
+/// Returns the path of the running lab's kubeconfig. Like all messages of kubectl, the error is in English.
 pub(super) fn kubeconfig_of_lab() -> Result<String, String> {
     match (select_cluster(&LabSelector { name: None }), variable("KUBECONFIG")) {
         (Ok(lab), _) if !lab.kubeconfig().exists() => {

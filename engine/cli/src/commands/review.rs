@@ -59,6 +59,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ReviewArguments) -> Out
     }
 }
 
+/// Stops the labs of the review questions that are solved.
+///
 /// Also asks each running drill for its points, because a lab records them only then.
 fn stop_solved_questions(screen: &Screen) -> Result<(), Failure> {
     for place in State::open()?.running().iter().filter(|place| is_drawn(&place.name)) {

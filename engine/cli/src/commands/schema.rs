@@ -9,7 +9,7 @@ use labkit_draft::template::schema_line;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::write_file;
 use labkit_text::text;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::arguments::Global;
 use crate::course;
@@ -22,6 +22,11 @@ pub struct SchemaArguments {
     /// Output folder [default: schemas/ next to labs/, or inside the course folder].
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
+}
+
+#[derive(Serialize)]
+struct SchemaJson {
+    written: Vec<String>,
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Outcome {
@@ -42,7 +47,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Out
         return Err(Failure::failed(message).next("labkit schema"));
     }
     if screen.json {
-        screen.print_json(&json!({ "written": names }));
+        screen.print_json(&SchemaJson { written: names });
     } else if names.is_empty() {
         screen.print(text!("Up to date: {folder}"));
     } else {
@@ -79,17 +84,19 @@ fn default_folder(global: &Global) -> Result<PathBuf, Failure> {
 /// Returns the schemas/ for the files in a folder: the nearest existing one at or above it, else the one that `labkit
 /// schema` would create.
 pub(super) fn nearest(folder: &Path) -> PathBuf {
-    let whole = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
-    let there = whole.ancestors().map(|folder| folder.join("schemas")).find(|schemas| has_schemas(schemas));
-    let of_course = || course_above(&whole).map(|course| of_course(&course));
-    there.or_else(of_course).unwrap_or_else(|| whole.join("schemas"))
+    let absolute = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
+    let existing =
+        absolute.ancestors().map(|folder| folder.join("schemas")).find(|schemas| has_schemas(schemas));
+    existing
+        .or_else(|| Some(of_course(&course_above(&absolute)?)))
+        .unwrap_or_else(|| absolute.join("schemas"))
 }
 
 /// Returns the schemas/ of a course: beside its folder if that is named `labs`, else inside it. If only the other place
 /// has schemas, returns that one.
 fn of_course(course: &Path) -> PathBuf {
-    let whole = course.canonicalize().unwrap_or_else(|_| course.to_owned());
-    let is_labs = whole.file_name().is_some_and(|name| name == "labs");
+    let absolute = course.canonicalize().unwrap_or_else(|_| course.to_owned());
+    let is_labs = absolute.file_name().is_some_and(|name| name == "labs");
     let beside = match course.parent() {
         Some(parent) if course != Path::new(".") => parent.join("schemas"),
         _ => course.join("../schemas"),
@@ -106,8 +113,8 @@ fn has_schemas(folder: &Path) -> bool {
 /// Returns the line that names the schema of a file for editors, if there is a schemas/ folder at or above the file's
 /// folder.
 pub fn schema(kind: &str, target: &Path) -> Option<String> {
-    let whole = std::path::absolute(target).ok()?;
-    let mut folders = whole.parent()?.ancestors().map(|folder| folder.join("schemas"));
+    let absolute = std::path::absolute(target).ok()?;
+    let mut folders = absolute.parent()?.ancestors().map(|folder| folder.join("schemas"));
     let schemas = folders.find(|schemas| schemas.join(format!("{kind}.schema.json")).is_file())?;
     Some(schema_line(kind, target, &schemas))
 }

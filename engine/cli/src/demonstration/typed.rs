@@ -17,7 +17,9 @@ use labkit_storage::{LAB_VARIABLE, LabState, State};
 use super::Stage;
 use crate::control::block_on;
 
-/// Runs a command of kubectl, and returns its exit code. If it cannot be noted, the draft has its requests instead.
+/// Runs a command of kubectl, notes it during a demonstration, and returns its exit code.
+///
+/// A failure to note it is ignored: the draft then has the command's requests instead.
 pub fn noting(arguments: &[String], run: impl FnOnce() -> i32) -> i32 {
     let Some((stage, lab)) = demonstration() else { return run() };
     let read = |name: &str| Some((name.to_owned(), decode(name, &fs::read(name).ok()?).ok()?));
@@ -51,6 +53,8 @@ fn steps(lab: &LabState) -> Vec<TimedStep> {
     snapshot.ok().flatten().map(|snapshot| snapshot.accepted_steps()).unwrap_or_default()
 }
 
+/// Returns the noted commands that may have changed something, the latest first.
+///
 /// In a pipe, two commands run at once. The one that reads has the effect, and ends last.
 pub(super) fn read(file: &Path) -> Vec<Typed> {
     let lines = fs::read_to_string(file).unwrap_or_default();

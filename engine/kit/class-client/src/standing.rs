@@ -15,27 +15,30 @@ pub enum Standing {
 }
 
 impl Standing {
-    /// Returns the name for scripts, and a description.
-    pub fn describe(&self, lab: &str) -> (&'static str, Text) {
+    /// Returns the name in JSON output.
+    pub fn name(&self) -> &'static str {
         match self {
-            Standing::Nothing => ("none", text!("not sent to the class server")),
-            Standing::Saved => ("saved", text!("saved on the class server")),
-            Standing::Waiting => ("waiting", text!("waiting to be sent to the class server")),
-            Standing::Behind => (
-                "behind",
-                text!(
-                    "the class server has newer work from another computer. To continue with it, run labkit join --keep-server {lab}"
-                ),
+            Standing::Nothing => "none",
+            Standing::Saved => "saved",
+            Standing::Waiting => "waiting",
+            Standing::Behind => "behind",
+            Standing::Late => "late",
+            Standing::Refused(_) => "refused",
+        }
+    }
+
+    fn describe(&self, lab: &str) -> Text {
+        match self {
+            Standing::Nothing => text!("not sent to the class server"),
+            Standing::Saved => text!("saved on the class server"),
+            Standing::Waiting => text!("waiting to be sent to the class server"),
+            Standing::Behind => text!(
+                "the class server has newer work from another computer. To continue with it, run labkit join --keep-server {lab}"
             ),
-            Standing::Late => (
-                "late",
-                text!(
-                    "your latest work arrived after the exam had closed; the last work that arrived in time counts"
-                ),
+            Standing::Late => text!(
+                "your latest work arrived after the exam had closed; the last work that arrived in time counts"
             ),
-            Standing::Refused(reason) => {
-                ("refused", text!("the class server has refused the work: {reason}"))
-            }
+            Standing::Refused(reason) => text!("the class server has refused the work: {reason}"),
         }
     }
 
@@ -48,6 +51,6 @@ impl Standing {
     }
 
     pub fn line(&self, lab: &str) -> Text {
-        Text::joined(&[Text::plain(lab), self.describe(lab).1], ": ")
+        Text::joined(&[Text::plain(lab), self.describe(lab)], ": ")
     }
 }

@@ -8,7 +8,7 @@ pub fn ask(screen: &Screen, question: &Text) {
     screen.terminal.write_output(&format!("{} [y/N] ", screen.wrap("", question).join("\n")));
 }
 
-/// A reply that is neither yes nor no may be a command, so the student learns that it did not run.
+/// Whether a reply means yes. Prints a note if it means neither yes nor no, because it may be a command that did not run.
 pub fn is_yes(screen: &Screen, reply: &str) -> bool {
     let reply = reply.trim().to_lowercase();
     let is_one_of = |words: &[&str]| words.contains(&&*reply) || words.contains(&&*in_latin_layout(&reply));

@@ -77,7 +77,7 @@ fn no_such_file(host: &dyn CommandHost, programs: &Programs, name: &str, file: &
     failure.next(text!("to get a file to start from, run labkit skeleton {name}"))
 }
 
-/// Errors and warnings are not wrapped, because they quote the source.
+/// Prints the result of loading. Errors and warnings are not wrapped, because they quote the source.
 fn print(screen: &Screen, programs: &Programs, file: &str, loaded: &ProgramLoad) {
     for warning in &loaded.warnings {
         screen.warn(warning);

@@ -30,7 +30,7 @@ pub struct LogsArguments {
 
 pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &LogsArguments) -> Outcome {
     let mut log = lab.ask(requests::Logs { name: arguments.program.clone(), after: 0 }).await?;
-    let mut after = log.lines.last().map_or(0, |line| line.number);
+    let after = log.lines.last().map_or(0, |line| line.number);
     if log.lines.is_empty() && !screen.json {
         explain_empty(screen, &log);
     }
@@ -48,6 +48,11 @@ pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &LogsArguments) -
     }
     // Without tasks, the name of a program is not known until it is loaded.
     let name = if log.is_loaded { Some(log.name) } else { arguments.program.clone() };
+    follow(screen, lab, name, after).await
+}
+
+/// Prints the entries after the one with the number `after` as they appear, until the command is interrupted.
+async fn follow(screen: &Screen, lab: &dyn Client, name: Option<String>, mut after: u64) -> Outcome {
     loop {
         tokio::time::sleep(FOLLOW_INTERVAL).await;
         let new = lab.ask(requests::Logs { name: name.clone(), after }).await?;
@@ -63,7 +68,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &LogsArguments) -
     }
 }
 
-/// The note goes to the error stream, so that a pipe gets only the log.
+/// Says why a log is empty. The note goes to the error stream, so that a pipe gets only the log.
 fn explain_empty(screen: &Screen, log: &ProgramLog) {
     let name = &log.name;
     let note = if log.is_loaded {

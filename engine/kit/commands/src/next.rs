@@ -97,11 +97,14 @@ fn describe_lost_points(checked: &CheckResults) -> Option<Text> {
     let number = checked.current_task.filter(|index| *index > 0)?;
     let task = &checked.tasks[number - 1];
     let (points, max) = task.points();
+    if points >= max {
+        return None;
+    }
     // Resetting a task returns neither tries nor the points that wrong answers have cost.
-    if points < max && (!checked.can_earn_more(task) || checked.cluster.is_some()) {
+    if !checked.can_earn_more(task) || checked.cluster.is_some() {
         return Some(text!("Task {number} ended with {points} of {max} points."));
     }
-    (points < max).then(|| {
-        text!("Task {number} ended with {points} of {max} points. To retry it, run labkit reset --task {number}.")
-    })
+    Some(text!(
+        "Task {number} ended with {points} of {max} points. To retry it, run labkit reset --task {number}."
+    ))
 }

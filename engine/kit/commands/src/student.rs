@@ -31,7 +31,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: Option<String>) -> Outco
     Ok(Exit::Passed)
 }
 
-/// Ignores case and leading zeros.
+/// Whether two IDs name the same student. Ignores case and leading zeros.
 pub fn is_same_id(one: &str, other: &str) -> bool {
     let normalize = |id: &str| id.trim_start_matches('0').to_lowercase();
     normalize(one) == normalize(other)

@@ -4,7 +4,7 @@ use clap::Args;
 use labkit_live::protocol::{Client, requests};
 use labkit_screen::{Exit, Localize, Outcome, Screen, Style};
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use super::check::missing_steps;
 use super::quiz::until_open_quiz;
@@ -24,6 +24,11 @@ pub struct TaskArguments {
     pub selector: LabSelector,
 }
 
+#[derive(Serialize)]
+struct RunbookJson<'a> {
+    runbook: &'a Text,
+}
+
 pub async fn run(screen: &Screen, lab: &dyn Client, arguments: TaskArguments) -> Outcome {
     if arguments.runbook {
         return runbook(screen, lab).await;
@@ -36,7 +41,7 @@ pub async fn print_current(screen: &Screen, lab: &dyn Client) -> Outcome {
     print(screen, lab, None, false).await
 }
 
-/// `wanted` is the number or id of a task. The default is the current one.
+/// Prints a task. `wanted` is its number or id. The default is the current one.
 pub async fn print(screen: &Screen, lab: &dyn Client, wanted: Option<String>, commands: bool) -> Outcome {
     let task = lab.ask(requests::Task { task: wanted, commands, title_only: false }).await?;
     if screen.json {
@@ -82,7 +87,7 @@ pub async fn print(screen: &Screen, lab: &dyn Client, wanted: Option<String>, co
 pub async fn runbook(screen: &Screen, lab: &dyn Client) -> Outcome {
     let runbook = lab.ask(requests::Runbook {}).await?;
     if screen.json {
-        screen.print_json(&json!({ "runbook": runbook }));
+        screen.print_json(&RunbookJson { runbook: &runbook });
     } else {
         screen.print_prose(&runbook);
     }

@@ -9,7 +9,7 @@ use labkit_notation::diagnostic::render_plain;
 use labkit_screen::Failure;
 use labkit_text::Language;
 use parking_lot::Mutex;
-use serde_json::json;
+use serde::Serialize;
 use warp::{Filter, Rejection, Reply};
 
 use super::access::Token;
@@ -23,6 +23,13 @@ pub struct ServedBook {
     pub labs: Vec<String>,
     /// Why the last build has failed, or which solutions it has left out.
     pub problem: Option<Failure>,
+}
+
+/// The reply to `GET /edits`. A page reloads when the edition changes.
+#[derive(Serialize)]
+struct BuildStatus {
+    edition: u64,
+    problem: Option<String>,
 }
 
 pub type SharedBook = Arc<Mutex<ServedBook>>;
@@ -56,7 +63,7 @@ pub fn route(
             let book = book.lock();
             let has_token = token.require(parameter("token")).is_ok();
             let problem = if has_token { book.problem.as_ref() } else { None };
-            json!({"edition": book.number, "problem": problem.map(describe)})
+            BuildStatus { edition: book.number, problem: problem.map(describe) }
         });
         warp::reply::json(&state)
     })

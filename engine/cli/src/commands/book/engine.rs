@@ -12,7 +12,15 @@ use labkit_course_files::OpenCourse;
 use labkit_handout::{Handout, Packed, pack};
 use labkit_screen::Screen;
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
+
+/// The files of a lab, as a page downloads them.
+#[derive(Serialize)]
+struct EncodedLab<'a> {
+    folder: &'a Path,
+    /// The content in Base64, by path.
+    files: BTreeMap<&'a str, String>,
+}
 
 /// Explains how to get a module.
 pub(super) fn missing_module() -> Text {
@@ -45,7 +53,7 @@ pub(super) fn with_labs(
 }
 
 /// Packs the drills, and each question of the practice exam without its solutions.
-fn pack_drills(source: &dyn Files, drills: &Drills) -> Vec<(String, String)> {
+fn pack_drills(source: &dyn Files, drills: &Drills) -> BTreeMap<String, String> {
     let questions: Vec<&String> = drills.exam.iter().flat_map(DrillExam::questions).collect();
     let mut files = files_with_locales(source, drills::FOLDER);
     files.retain(|path, _| !path.starts_with(drills::QUESTIONS));
@@ -53,12 +61,12 @@ fn pack_drills(source: &dyn Files, drills: &Drills) -> Vec<(String, String)> {
     for name in &questions {
         files.insert(format!("{}/lab.yaml", drills::question_folder(name)), Vec::new());
     }
-    let mut packs = vec![(drills::FOLDER.to_owned(), encode(Path::new(drills::FOLDER), &files))];
+    let mut packs = BTreeMap::from([(drills::FOLDER.to_owned(), encode(Path::new(drills::FOLDER), &files))]);
     for name in questions {
         let folder = drills::question_folder(name);
         let mut files = files_with_locales(source, &folder);
         files.retain(|path, _| !path.strip_prefix(&format!("{folder}/")).is_some_and(is_of_solutions));
-        packs.push((name.clone(), encode(Path::new(&folder), &files)));
+        packs.insert(name.clone(), encode(Path::new(&folder), &files));
     }
     packs
 }
@@ -75,7 +83,6 @@ fn files_with_locales(source: &dyn Files, folder: &str) -> BTreeMap<String, Vec<
 }
 
 fn encode(folder: &Path, files: &BTreeMap<String, Vec<u8>>) -> String {
-    let files: BTreeMap<_, _> =
-        files.iter().map(|(path, bytes)| (path, BASE64_STANDARD.encode(bytes))).collect();
-    json!({"folder": folder, "files": files}).to_string()
+    let files = files.iter().map(|(path, bytes)| (path.as_str(), BASE64_STANDARD.encode(bytes))).collect();
+    serde_json::to_string(&EncodedLab { folder, files }).expect("the path of a lab is UTF-8")
 }

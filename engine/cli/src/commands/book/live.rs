@@ -7,11 +7,12 @@ use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
 use labkit_daemon::ask_if_running;
+use labkit_live::protocol::replies::CheckResults;
 use labkit_live::protocol::requests;
 use labkit_reports::query::Query;
 use labkit_storage::{LabState, State};
 use labkit_text::Language;
-use serde_json::{Value, json};
+use serde::Serialize;
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 use warp::sse::Event;
 use warp::{Filter, Rejection, Reply};
@@ -26,6 +27,15 @@ const CHECK_PAUSE_MIN: Duration = Duration::from_millis(80);
 
 /// Minimum time between two diagrams.
 const DIAGRAM_INTERVAL_MIN: Duration = Duration::from_secs(1);
+
+/// The data of an event.
+#[derive(Serialize)]
+#[serde(untagged)]
+enum EventData<'a> {
+    Idle {},
+    Checks { paused: bool, checked: &'a CheckResults },
+    Diagram { mermaid: &'a str, messages: usize },
+}
 
 /// Handles `GET /live/LAB?lang=ko&token=TOKEN`.
 pub fn events(token: Token) -> impl Filter<Extract = (impl Reply,), Error = Rejection> + Clone {
@@ -52,10 +62,17 @@ fn event_stream(lab: String, language: Language) -> impl Stream<Item = Result<Ev
 /// The browser has closed the page.
 struct Closed;
 
-async fn send(sender: &Sender<Event>, kind: &str, data: &Value) -> Result<(), Closed> {
-    sender.send(Event::default().event(kind).data(data.to_string())).await.map_err(|_| Closed)
+async fn send(sender: &Sender<Event>, data: EventData<'_>) -> Result<(), Closed> {
+    let kind = match data {
+        EventData::Idle {} => "idle",
+        EventData::Checks { .. } => "checks",
+        EventData::Diagram { .. } => "diagram",
+    };
+    let json = serde_json::to_string(&data).expect("an event is plain data");
+    sender.send(Event::default().event(kind).data(json)).await.map_err(|_| Closed)
 }
 
+/// Sends the events of each run of a lab, and `idle` between the runs, until the page is closed.
 async fn follow(lab: &str, language: Language, sender: &Sender<Event>) -> Result<Infallible, Closed> {
     let mut is_idle_sent = false;
     loop {
@@ -64,7 +81,7 @@ async fn follow(lab: &str, language: Language, sender: &Sender<Event>) -> Result
             is_idle_sent = false;
         }
         if !is_idle_sent {
-            send(sender, "idle", &json!({})).await?;
+            send(sender, EventData::Idle {}).await?;
             is_idle_sent = true;
         }
         tokio::select! {
@@ -82,7 +99,8 @@ fn running(lab: &str) -> Option<LabState> {
 /// Sends events until the lab ends or restarts.
 async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Event>) -> Result<(), Closed> {
     let mut after = None;
-    let mut checks = Value::Null;
+    let mut was_paused = false;
+    let mut last_results = None;
     let mut diagram = String::new();
     let mut drawn_at: Option<tokio::time::Instant> = None;
     loop {
@@ -94,10 +112,10 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
         };
         let Ok(Some(update)) = update else { return Ok(()) };
         after = Some(update.change_count);
-        let latest = json!({"paused": update.paused, "checked": update.checked});
-        if latest != checks {
-            send(sender, "checks", &latest).await?;
-            checks = latest;
+        if update.paused != was_paused || last_results.as_ref() != Some(&update.checked) {
+            send(sender, EventData::Checks { paused: update.paused, checked: &update.checked }).await?;
+            was_paused = update.paused;
+            last_results = Some(update.checked);
         }
         if drawn_at.is_none_or(|time| time.elapsed() >= DIAGRAM_INTERVAL_MIN) {
             let Ok(Some(report)) = ask_if_running(lab, requests::Timeline { query: Query::default() }).await
@@ -108,7 +126,7 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
             drawn_at = Some(tokio::time::Instant::now());
             if mermaid != diagram {
                 let messages = report.timeline.len();
-                send(sender, "diagram", &json!({ "mermaid": mermaid, "messages": messages })).await?;
+                send(sender, EventData::Diagram { mermaid: &mermaid, messages }).await?;
                 diagram = mermaid;
             }
         }

@@ -65,6 +65,7 @@ async fn transfer_messages(upgrade: OnUpgrade, labs: Arc<Labs>) {
         while let Some(Ok(message)) = from_page.next().await {
             // The WebSocket library answers pings and close frames.
             if let Message::Text(text) = message {
+                // If the lab has ended, `sending` closes the socket.
                 let _ = to_lab.send(text.as_str().to_owned());
             }
         }

@@ -57,6 +57,7 @@ impl ClassHost {
         Ok(class_course(&seen.course, &seen.edition))
     }
 
+    /// Whether any student has sent work. Work that cannot be read counts, so that the grader reports it.
     fn has_work(&self) -> bool {
         let folder = &self.books.folder;
         let members = folder.members().map(|members| members.all).unwrap_or_default();

@@ -13,7 +13,7 @@ use labkit_grader::class_folder::{Member, SETTINGS, check_settings};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::{cannot_read, cannot_write, check_release};
 use labkit_text::text;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::arguments::Global;
 
@@ -47,9 +47,16 @@ pub struct StudentArguments {
     student: String,
 }
 
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+enum JsonOutput<'a> {
+    Link(&'a str),
+    Forgotten(&'a str),
+}
+
 pub fn run(screen: &Screen, global: &Global, command: ClassCommand) -> Outcome {
     let print_link = |link: String| {
-        if screen.json { screen.print_json(&json!({"link": link})) } else { screen.print(link) }
+        if screen.json { screen.print_json(&JsonOutput::Link(&link)) } else { screen.print(link) }
     };
     match command {
         ClassCommand::Serve(arguments) => return serve::run(screen, global, &arguments),
@@ -69,7 +76,7 @@ pub fn run(screen: &Screen, global: &Global, command: ClassCommand) -> Outcome {
                 .map_err(|error| cannot_write(&arguments.dir, &error))?;
             let id = &member.student.id;
             if screen.json {
-                screen.print_json(&json!({"forgotten": id}));
+                screen.print_json(&JsonOutput::Forgotten(id));
             } else {
                 screen.print_prose(text!("Deleted {id} and all work. Also remove the student from your roster, your policy, your gradebooks and your backups."));
             }

@@ -1,18 +1,35 @@
 //! Writes a draft into the lab's folder. The author's edits are merged with what has changed since the last draft.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use labkit_draft::{Draft, LabFiles, Update};
 use labkit_screen::{Failure, Screen, Style};
 use labkit_storage::files::{cannot_write, write_file};
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::commands::course_file::add_to_its_course;
 use crate::commands::schema::schema;
 
-/// `earlier` are the files of the last draft. Returns the files that the next draft is merged with.
+#[derive(Serialize)]
+struct DraftJson<'a> {
+    folder: &'a Path,
+    files: Vec<PathBuf>,
+    session: Option<String>,
+    tasks: Vec<TaskJson<'a>>,
+    warnings: Vec<Text>,
+}
+
+#[derive(Serialize)]
+struct TaskJson<'a> {
+    title: &'a str,
+    checks: &'a [Text],
+}
+
+/// Writes a draft and reports it. `earlier` are the files of the last draft.
+///
+/// Returns the files that the next draft is merged with.
 pub(super) fn write(
     screen: &Screen,
     draft: &Draft,
@@ -37,34 +54,29 @@ pub(super) fn write(
         let beside = folder.join(beside);
         notes.push(text!(
             "You have edited {file} where the new draft differs too, so it is unchanged. Copy what is new from {beside}, because the lab's other files may need it.",
-            file = shown(&path).display(),
-            beside = shown(&beside).display()
+            file = relative_path(&path).display(),
+            beside = relative_path(&beside).display()
         ));
     }
     let session = if earlier.is_empty() { add_to_its_course(folder) } else { None };
     if screen.json {
-        let tasks: Vec<_> =
-            draft.tasks.iter().map(|task| json!({"title": task.title, "checks": task.checks})).collect();
-        screen.print_json(&json!({
-            "folder": folder,
-            "files": written,
-            "session": session,
-            "tasks": tasks,
-            "warnings": notes,
-        }));
+        let tasks =
+            draft.tasks.iter().map(|task| TaskJson { title: &task.title, checks: &task.checks }).collect();
+        screen.print_json(&DraftJson { folder, files: written, session, tasks, warnings: notes });
     } else {
         print(screen, draft, folder, &notes);
     }
     Ok(update.base)
 }
 
-fn shown(path: &Path) -> &Path {
+/// Shortens a path below the current folder.
+fn relative_path(path: &Path) -> &Path {
     let inside = std::env::current_dir().ok().and_then(|here| path.strip_prefix(here).ok());
     inside.map_or(path, |inside| if inside.as_os_str().is_empty() { Path::new(".") } else { inside })
 }
 
 fn print(screen: &Screen, draft: &Draft, folder: &Path, notes: &[Text]) {
-    let shown = shown(folder).display();
+    let shown = relative_path(folder).display();
     screen.print_prose(text!("Wrote {shown}, with these goals:"));
     for task in &draft.tasks {
         screen.print_indented("  ", screen.paint(Style::Bold, &task.title));

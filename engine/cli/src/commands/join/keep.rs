@@ -68,6 +68,7 @@ fn restore(
     let file = saved.file("merged");
     write_atomically(&file, export.as_bytes(), 0o600).map_err(|error| cannot_write(&file, &error))?;
     let restored = ask(screen, place, requests::Restore { file: file.display().to_string() });
+    // A file that stays behind is harmless: the next merge replaces it.
     let _ = std::fs::remove_file(file);
     restored.map(drop)
 }

@@ -43,7 +43,7 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
             name: &class.name,
             folder: folder(class),
             online: pulse.is_some(),
-            work: labs.iter().map(|(lab, standing)| (lab.as_str(), standing.describe(lab).0)).collect(),
+            work: labs.iter().map(|(lab, standing)| (lab.as_str(), standing.name())).collect(),
             hand: pulse.map(|pulse| pulse.hand),
             exams: pulse.map(|pulse| pulse.exams.as_slice()),
             announcements: pulse.map(|pulse| pulse.announcements.as_slice()),

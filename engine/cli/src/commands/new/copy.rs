@@ -30,15 +30,17 @@ pub fn write(
     Ok(written)
 }
 
+/// Returns the files of the lab that `word` names, renamed for the path `to`.
+///
 /// A name means the course's own lab before the built-in one. The copy of a built-in lab has none of the changes that
 /// course.yaml makes.
 fn copy(global: &Global, word: &str, to: &str) -> Result<MemoryFiles, Failure> {
     if let Some(path) = as_path(word) {
         read_lab(&path)?;
-        let whole = path.canonicalize().unwrap_or(path);
-        let inside = course_above(&whole).and_then(|course| whole.strip_prefix(course).ok());
+        let absolute = path.canonicalize().unwrap_or(path);
+        let inside = course_above(&absolute).and_then(|course| absolute.strip_prefix(course).ok());
         let from = inside.map_or(to.into(), Path::to_string_lossy);
-        return Ok(renamed_copy(files_below(&FolderFiles::new(&whole), ""), &from, to, None));
+        return Ok(renamed_copy(files_below(&FolderFiles::new(&absolute), ""), &from, to, None));
     }
     let built_in = built_in_course();
     let mut name = word.trim_start_matches(BUILT_IN_PREFIX).to_owned();

@@ -8,7 +8,7 @@ use labkit_draft::template::TemplateValues;
 use labkit_screen::{Exit, Outcome, Screen};
 use labkit_storage::files::cannot_read;
 use labkit_text::{Language, text};
-use serde_json::json;
+use serde::Serialize;
 
 use super::template::write;
 use super::{LAB, new_folder, steps};
@@ -36,6 +36,14 @@ pub struct NewCourseArguments {
     pub dir: Option<PathBuf>,
 }
 
+#[derive(Serialize)]
+struct CourseJson<'a> {
+    course: &'a str,
+    folder: &'a Path,
+    lab: &'a str,
+    files: &'a [PathBuf],
+}
+
 pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     let name = &arguments.new_name;
     let language = screen.language.closest(Language::built_in()).unwrap_or_default();
@@ -58,7 +66,7 @@ pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     written.extend(write(&LAB, &folder.join(FIRST_LAB), &TemplateValues { names: &lab_names, ..values })?);
     written.extend(schema::write_all(&folder.join("schemas"))?);
     if screen.json {
-        screen.print_json(&json!({"course": name, "folder": folder, "lab": FIRST_LAB, "files": written}));
+        screen.print_json(&CourseJson { course: name, folder: &folder, lab: FIRST_LAB, files: &written });
         return Ok(Exit::Passed);
     }
     print_next_steps(screen, &folder);

@@ -1,18 +1,29 @@
 //! `labkit new lab NAME --scenario FOLDER`: writes a lab from a killercoda or Katacoda scenario.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use labkit_course_files::FolderFiles;
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_scenario::{ImportError, ImportedLab, Scenario, TaskOutcome};
+use labkit_scenario::{ImportError, ImportedLab, Scenario, ScenarioGap, TaskOutcome};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::files::write_file;
-use labkit_text::text;
-use serde_json::json;
+use labkit_text::{Text, text};
+use serde::Serialize;
 
 use crate::commands::course_file::add_to_its_course;
 use crate::commands::schema::schema;
 use crate::progress_bar::Progress;
+
+#[derive(Serialize)]
+struct ImportJson<'a> {
+    lab: &'a str,
+    folder: &'a Path,
+    files: Vec<PathBuf>,
+    session: Option<String>,
+    tasks: &'a [TaskOutcome],
+    gaps: &'a [ScenarioGap],
+    warnings: &'a [Text],
+}
 
 pub(super) fn import(screen: &Screen, name: &str, folder: &Path, source: &Path) -> Outcome {
     let source = match source.parent() {
@@ -20,19 +31,32 @@ pub(super) fn import(screen: &Screen, name: &str, folder: &Path, source: &Path) 
         _ => source.to_owned(),
     };
     let scenario =
-        Scenario::read(&FolderFiles::new(&source)).map_err(|problems| within(&source, problems))?;
+        Scenario::read(&FolderFiles::new(&source)).map_err(|problems| problems_in(&source, problems))?;
     let progress = Progress::spinning(screen);
     progress.set_message(text!("trying the scenario in the simulation"));
     let imported = scenario.import(name);
     drop(progress);
     let imported = imported.map_err(|error| match error {
-        ImportError::Load(problems) => within(folder, problems),
+        ImportError::Load(problems) => problems_in(folder, problems),
         ImportError::Boot(error) => Failure::failed(error.to_string()),
     })?;
     if !screen.json {
         print_outcome(screen, &imported);
     }
 
+    let files = write_files(folder, &imported)?;
+    let session = add_to_its_course(folder);
+    if screen.json {
+        let ImportedLab { tasks, gaps, warnings, .. } = &imported;
+        screen.print_json(&ImportJson { lab: name, folder, files, session, tasks, gaps, warnings });
+    } else {
+        print_next_steps(screen, folder, &imported);
+    }
+    Ok(Exit::Passed)
+}
+
+/// Writes the lab into a folder, and returns the paths of its files.
+fn write_files(folder: &Path, imported: &ImportedLab) -> Result<Vec<PathBuf>, Failure> {
     let mut written = Vec::new();
     for (file, content) in &imported.files.0 {
         let path = folder.join(file);
@@ -41,25 +65,11 @@ pub(super) fn import(screen: &Screen, name: &str, folder: &Path, source: &Path) 
         write_file(&path, [first_line.as_bytes(), content].concat())?;
         written.push(path);
     }
-    let session = add_to_its_course(folder);
-    if screen.json {
-        let ImportedLab { tasks, gaps, warnings, .. } = &imported;
-        screen.print_json(&json!({
-            "lab": name,
-            "folder": folder,
-            "files": written,
-            "session": session,
-            "tasks": tasks,
-            "gaps": gaps,
-            "warnings": warnings,
-        }));
-    } else {
-        print_next_steps(screen, folder, &imported);
-    }
-    Ok(Exit::Passed)
+    Ok(written)
 }
 
-fn within(folder: &Path, mut problems: Vec<Diagnostic>) -> Failure {
+/// Reports problems whose paths are relative to a folder.
+fn problems_in(folder: &Path, mut problems: Vec<Diagnostic>) -> Failure {
     for problem in &mut problems {
         problem.file = folder.join(&problem.file).display().to_string();
     }

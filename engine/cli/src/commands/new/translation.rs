@@ -1,11 +1,19 @@
 //! `labkit new translation`: writes an empty catalogue of labkit's messages.
 
+use std::path::Path;
+
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::write_file;
 use labkit_text::{Language, text};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::arguments::Global;
+
+#[derive(Serialize)]
+struct TranslationJson<'a> {
+    language: Language,
+    file: &'a Path,
+}
 
 pub fn translation(screen: &Screen, global: &Global, language: Language) -> Outcome {
     if language == Language::En {
@@ -18,7 +26,7 @@ pub fn translation(screen: &Screen, global: &Global, language: Language) -> Outc
     }
     write_file(&path, labkit_text::template(language))?;
     if screen.json {
-        screen.print_json(&json!({ "language": language, "file": path }));
+        screen.print_json(&TranslationJson { language, file: &path });
     } else {
         screen.print_prose(text!(
             "Wrote {shown}. Fill in the `msgstr` lines. Messages that you leave empty stay in English."

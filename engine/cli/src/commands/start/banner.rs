@@ -15,10 +15,10 @@ use super::plan::StartPlan;
 
 /// A lab that has just started.
 pub struct Started {
-    /// With the student's variants.
+    /// The lab, with the student's variants filled in.
     lab: LabFolder,
     pub(super) ready: Ready,
-    /// About the previous lab.
+    /// What has happened to the lab that ran before.
     messages: Vec<Text>,
     resumed: Option<Resumed>,
     pace: Pace,

@@ -49,7 +49,7 @@ fn print_rejected(screen: &Screen, nodes: &[&NodeResult]) {
             rows.push(vec![node.node.clone(), filter.plugin.clone(), filter.reason.clone()]);
         }
     }
-    print_table(screen, &header, rows, 3);
+    print_table(screen, &header, rows, header.len());
 }
 
 fn print_scores(screen: &Screen, nodes: &[&NodeResult]) {
@@ -70,7 +70,7 @@ fn print_scores(screen: &Screen, nodes: &[&NodeResult]) {
     print_table(screen, &header, rows, 2);
 }
 
-/// Prints a table, unless it has no rows.
+/// Prints a table, unless it has no rows. The columns after the first `text_columns` hold numbers.
 fn print_table(screen: &Screen, header: &[Text], rows: Vec<Vec<String>>, text_columns: usize) {
     if !rows.is_empty() {
         screen.print("");

@@ -20,6 +20,9 @@ use crate::arguments::LabSelector;
 
 pub use overview::is_command;
 
+/// In a wider terminal, the help is still wrapped at this column.
+const HELP_WIDTH_MAX: usize = 100;
+
 /// Formats the examples of a command, for clap's `after_help`.
 pub fn examples(lines: &[&str]) -> String {
     format!("Examples:\n  {}", lines.join("\n  "))
@@ -121,7 +124,7 @@ pub fn command(screen: &Screen, mut command: Command, footer: &Text) -> Command 
     let version = Arg::new("version").short('V').long("version").action(ArgAction::Version).help(version);
     let mut command = command.disable_help_flag(true).disable_version_flag(true).arg(help).arg(version);
     let color = if screen.color || screen.color_errors { ColorChoice::Auto } else { ColorChoice::Never };
-    command = command.color(color).max_term_width(100);
+    command = command.color(color).max_term_width(HELP_WIDTH_MAX);
     let template = overview::template(screen, &command, footer);
     command.help_template(template)
 }

@@ -20,6 +20,8 @@ pub(super) fn of_descriptions(mut command: Command, language: Language) -> Comma
     command.mut_subcommands(|command| of_descriptions(command, language))
 }
 
+/// Translates a doc comment.
+///
 /// The first paragraph is one message, and the rest is another. clap removes the full stop from a single paragraph.
 fn of_doc_comment(text: &str, language: Language) -> String {
     let translate = |text: &str| Text::translated(text).in_language(language);
