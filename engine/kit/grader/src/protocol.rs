@@ -150,10 +150,6 @@ pub enum Answer {
 }
 
 impl Answer {
-    pub fn refused(problem: &Text, language: Language) -> Answer {
-        Answer::Refused { problems: vec![problem.in_language(language)] }
-    }
-
     pub fn failed(outcome: Outcome, problem: &Text, language: Language) -> Answer {
         Answer::Failed { outcome, problems: vec![problem.in_language(language)] }
     }
