@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use labkit_class_client::Membership;
+use labkit_class_client::memberships;
 use labkit_commands::arguments::LabSelector;
 use labkit_course::drills::Drills;
 use labkit_course_files::{
@@ -52,7 +52,7 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
 
 /// Whether the course of this folder or of this terminal's lab is that of a class.
 pub fn is_in_class(global: &Global) -> bool {
-    let all = Membership::all().unwrap_or_default();
+    let all = memberships::all().unwrap_or_default();
     if all.is_empty() {
         return false;
     }

@@ -5,7 +5,7 @@ use std::io::{ErrorKind, Read, stdin};
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
-use labkit_class_client::Membership;
+use labkit_class_client::memberships;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::status::Scores;
 use labkit_commands::{CommandHost, Store, confirmation, submit};
@@ -92,7 +92,7 @@ impl Store for Disk {
 
     fn has_class(&self) -> bool {
         let occupant = State::open().ok().and_then(|state| state.lab(&self.0.lab).occupant());
-        occupant.is_some_and(|occupant| Membership::of(&occupant.owner.course).is_some())
+        occupant.is_some_and(|occupant| memberships::find(&occupant.owner.course).is_some())
     }
 
     fn snapshot_folder(&self) -> PathBuf {

@@ -3,7 +3,7 @@
 use std::io::stdin;
 
 use clap::Args;
-use labkit_class_client::Membership;
+use labkit_class_client::{exchange_record, memberships};
 use labkit_course::drills::{is_drawn, parse_review_name};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::State;
@@ -32,9 +32,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ReviewArguments) -> Out
         return Ok(Exit::Passed);
     }
     stop_solved_questions(screen)?;
-    let class = Membership::of(&course.key());
+    let class = memberships::find(&course.key());
     if let Some(class) = &class {
-        class.exchange_record(screen);
+        exchange_record(screen, class);
     }
     let mut study = Study::of(course)?;
     if let Some(warning) = &study.warning {
@@ -49,7 +49,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ReviewArguments) -> Out
         None => return review::show(screen, &study).map(|()| Exit::Passed),
     }
     if let Some(class) = &class {
-        class.exchange_record(screen);
+        exchange_record(screen, class);
     }
     match chosen {
         Some(lab) => {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::{self, Cursor, Write};
 use std::path::Path;
 
-use labkit_class_client::{Membership, Standing, send_rest, student_of};
+use labkit_class_client::{Standing, memberships, send_rest, student_of};
 use labkit_commands::CommandHost;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::student::is_same_id;
@@ -118,7 +118,7 @@ fn work_to_submit<'a>(
 /// `labkit submit --all`: writes one ZIP file, named after the student.
 fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
     let course = course::outline(global)?;
-    let class = Membership::of(&course.key());
+    let class = memberships::find(&course.key());
     let exams = class.map(|class| join::fetched_exams(screen, global, &class)).unwrap_or_default();
     let chosen = work_to_submit(screen, &course, &exams)?;
     let id_in_work = || chosen.iter().find_map(|work| work.loaded.work.student().map(str::to_owned));

@@ -3,7 +3,7 @@
 //! - `sent.json`: what the server has acknowledged. Without it, everything is sent again, which does no harm.
 //! - `class.lock`: held during an exchange.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 
 use labkit_screen::Failure;
@@ -20,9 +20,13 @@ use crate::membership::Membership;
 
 const SENT: &str = "sent";
 
+/// Whether the server has the work, by the name of each lab's folder. A running lab can save again at any moment, so a
+/// command reports the result of its own exchange instead of reading the work again.
+pub type Standings = BTreeMap<String, Standing>;
+
 /// The work in one lab of a class.
 pub struct LabWork<'a> {
-    pub class: &'a Membership,
+    pub membership: &'a Membership,
     pub is_exam: bool,
     pub saved: SavedWork,
 }
@@ -49,6 +53,11 @@ struct Refusal {
 }
 
 impl LabWork<'_> {
+    /// Returns the standing of each lab as of the last exchange, without asking the server.
+    pub fn standings(labs: &[LabWork<'_>]) -> Standings {
+        labs.iter().map(|work| (work.saved.name.clone(), work.standing())).collect()
+    }
+
     /// Returns whether the server has the work as of the last exchange, without asking it.
     pub fn standing(&self) -> Standing {
         let Ok(loaded) = self.saved.read() else { return Standing::Waiting };
@@ -86,7 +95,7 @@ impl LabWork<'_> {
 
     /// Sends the new lines, or all if the server asks for them, and notes its answer in `sent`.
     fn deliver(&self, sent: &mut Sent, lines: &Changes) -> Result<(), Failure> {
-        let server = &self.class.server;
+        let server = &self.membership.server;
         let mut receipt = server.store(&self.saved.lab, &sent.unsent(lines), sent.revision.as_deref())?;
         if matches!(&receipt, Receipt::Stored(stored) if stored.needs_all) {
             *sent = Sent::default();
@@ -113,8 +122,9 @@ impl LabWork<'_> {
     pub fn fetch(&self) -> Result<Work, Failure> {
         let _lock = self.lock()?;
         let mut work = Work::new(&self.saved.lab);
-        let merged = work.merge_lines(&self.class.server.fetch(&self.saved.lab)?);
-        let merged = merged.map_err(|error| Failure::failed(error.message(self.class.server.url.clone())))?;
+        let merged = work.merge_lines(&self.membership.server.fetch(&self.saved.lab)?);
+        let merged =
+            merged.map_err(|error| Failure::failed(error.message(self.membership.server.url.clone())))?;
         if merged.damaged + merged.orphans > 0 {
             return Err(Failure::failed(text!("the work from the class server has arrived damaged"))
                 .next(text!("check your network, then try again")));

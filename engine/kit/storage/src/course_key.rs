@@ -28,6 +28,13 @@ pub(crate) struct KnownCourse {
 }
 
 impl CourseKey {
+    /// Whether both name the same course, although it may have been moved or renamed.
+    pub fn is_same_course(&self, other: &CourseKey) -> bool {
+        let mut known = KnownCourse::default();
+        known.remember(self);
+        other.position([Some(&known)].into_iter()).is_some()
+    }
+
     pub fn new(id: Option<String>, title: String, folder: Option<PathBuf>) -> CourseKey {
         CourseKey { id, title, folder: folder.filter(|folder| folder.to_str().is_some()) }
     }

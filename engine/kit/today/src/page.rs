@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use labkit_class_client::Membership;
+use labkit_class_client::{memberships, sync};
 use labkit_course_files::course_outline;
 use labkit_practice::record::Record;
 use labkit_screen::Failure;
@@ -24,8 +24,8 @@ fn try_answer(named: Option<&Path>, request: &TodayRequest, seed: Seed) -> Resul
     of_page.merge(request.record.as_bytes());
     request.add_exam_results(&mut of_page);
     record::merge(&course.key(), of_page.to_text().as_bytes())?;
-    if let Some(class) = Membership::of(&course.key()) {
-        class.exchange_record_quietly();
+    if let Some(class) = memberships::find(&course.key()) {
+        sync::exchange_record_quietly(&class);
     }
     let study = Study::of(course)?;
     let student = StudentProgress::of(&study.course)?;

@@ -3,7 +3,7 @@
 use std::io::stdin;
 use std::path::{Path, PathBuf};
 
-use labkit_class_client::{Enrollment, Membership, Server, printable, send_rest};
+use labkit_class_client::{Enrollment, Membership, Server, claims, memberships, printable, send_rest};
 use labkit_course_files::handout;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Outcome, Screen, Style};
@@ -22,12 +22,12 @@ const FOLDER_NAME_MAX: usize = 60;
 
 pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArguments) -> Outcome {
     let mut server = Server::of_link(link, screen.language)?;
-    let known = Membership::all()?;
+    let known = memberships::all()?;
     server.authority_pem = trusted_certificates(arguments.ca_cert.as_deref(), &server, &known)?;
     let welcome = server.join(None)?;
     let title = welcome.course;
     // The address of a lecturer's laptop can change. A server of an earlier release is recognized by its title.
-    let is_same = |class: &&Membership| class.class.is_some() && class.class == welcome.class;
+    let is_same = |class: &&Membership| class.class_id.is_some() && class.class_id == welcome.class;
     let earlier = known.iter().find(is_same).or_else(|| known.iter().find(|class| class.title == title));
     let earlier_folder =
         earlier.map(|class| folder(class).to_owned()).filter(|folder| folder.join("labs").is_dir());
@@ -54,7 +54,7 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
         course,
         announced: Default::default(),
         is_record_refused: false,
-        class: welcome.class,
+        class_id: welcome.class,
         edition,
     };
     replace_member(screen, &class)?;
@@ -97,7 +97,7 @@ fn print_privacy_notice(screen: &Screen, url: &str) {
 
 /// Makes a student the one who works in the course on this computer. Labs with another student's work are stopped.
 fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
-    if Membership::of(&class.course).is_some_and(|earlier| earlier.id != class.id) {
+    if memberships::find(&class.course).is_some_and(|earlier| earlier.id != class.id) {
         send_rest(screen, &class.course);
     }
     remember(class)?;
@@ -108,7 +108,7 @@ fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
         {
             continue;
         }
-        if class.owns(&place.saved_work()?) {
+        if claims::try_claim(class, &place.saved_work()?)? {
             start::join_as(screen, &place, &class.id).unwrap_or_else(|failure| screen.warn(failure.message));
         } else {
             stop::end(screen, &place, stop::Force::No)?;
@@ -123,7 +123,7 @@ fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
 
 /// Stores a class in place of an earlier one of the same course, and makes its ID the student's.
 pub fn remember(class: &Membership) -> Result<(), Failure> {
-    Membership::change(|all| {
+    memberships::change(|all| {
         all.retain(|earlier| !earlier.is_for(&class.course));
         all.push(class.clone());
     })?;

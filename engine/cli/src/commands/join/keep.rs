@@ -36,7 +36,7 @@ pub fn run(
     let state = State::open()?;
     let saved = found.owner().open(screen, &state, &found.folder, &class.student(), Continues::Any)?;
     let mut loaded = saved.migrate()?;
-    let fetched = LabWork { class, is_exam, saved: saved.clone() }.fetch()?;
+    let fetched = LabWork { membership: class, is_exam, saved: saved.clone() }.fetch()?;
     let chosen = if side == Side::Local { loaded.work.latest() } else { fetched.latest() };
     let chosen = chosen
         .ok_or_else(|| Failure::usage(text!("there is no saved work to resume for {name}", name = lab)))?;

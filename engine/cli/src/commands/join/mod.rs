@@ -8,7 +8,7 @@ mod overview;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use labkit_class_client::{ExamState, Membership, printable, send_rest};
+use labkit_class_client::{ExamState, Membership, memberships, printable, send_rest};
 use labkit_course_files::{Outline, handout};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::{Text, text};
@@ -130,7 +130,7 @@ fn apply_change(
 
 /// Returns the class of the course here, else the only one.
 fn select(global: &Global) -> Result<Membership, Failure> {
-    let mut all = Membership::all()?;
+    let mut all = memberships::all()?;
     let here = course::key_of(global).ok().and_then(|key| all.iter().position(|class| class.is_for(&key)));
     match (here, all.len()) {
         (Some(index), _) => Ok(all.swap_remove(index)),
@@ -200,7 +200,7 @@ fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) ->
 
 fn leave(screen: &Screen, class: &Membership) -> Outcome {
     send_rest(screen, &class.course);
-    Membership::change(|all| all.retain(|joined| !joined.is_for(&class.course)))?;
+    memberships::change(|all| all.retain(|joined| !joined.is_for(&class.course)))?;
     labkit_storage::progress::remember_student(&class.course, "")?;
     if screen.json {
         screen.print_json(&LeftJson { left: &class.title });

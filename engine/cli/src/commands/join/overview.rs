@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use labkit_class_client::{Announcement, Exam, ExamState, Membership, Pulse, Standing, Standings, printable};
+use labkit_class_client::{LabWork, claims, memberships, sync};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::layout::format_duration;
 use labkit_screen::{Exit, Outcome, Screen, Style};
@@ -28,13 +29,14 @@ struct JsonOutput<'a> {
 
 /// Sends the waiting work, and prints the overview. If the server cannot be reached, it fails only after printing.
 pub fn run(screen: &Screen, class: &Membership) -> Outcome {
+    let claimed = claims::claim_all(class)?;
     let reached = class.server.pulse(None, None);
     let pulse = reached.as_ref().ok();
-    let (of_folders, sent) = match pulse.map(|pulse| class.send_all(pulse)).transpose() {
+    let (of_folders, sent) = match pulse.map(|pulse| sync::send_all(class, pulse)).transpose() {
         Ok(Some(standings)) => (standings, Ok(())),
-        unsent => (class.standings(), unsent.map(drop)),
+        unsent => (LabWork::standings(&claimed), unsent.map(drop)),
     };
-    let labs = standings(class, of_folders, pulse);
+    let labs = standings(claimed, of_folders, pulse);
     if screen.json {
         screen.print_json(&JsonOutput {
             course: &class.title,
@@ -51,11 +53,11 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     } else {
         print(screen, class, &labs, pulse);
     }
-    for warning in class.work_kept_apart() {
+    for warning in claims::work_kept_apart(class)? {
         screen.warn(warning);
     }
     let pulse = reached?;
-    class.note_pulse(&pulse);
+    memberships::note_pulse(class, &pulse);
     sent?;
     if let Err(outdated) = pulse.revisions() {
         screen.warn(outdated.message);
@@ -65,7 +67,7 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
 
 /// Returns whether the server has the work, by lab instead of by folder.
 fn standings(
-    class: &Membership,
+    claimed: Vec<LabWork<'_>>,
     mut of_folders: Standings,
     pulse: Option<&Pulse>,
 ) -> BTreeMap<String, Standing> {
@@ -74,7 +76,7 @@ fn standings(
     if let Some(revisions) = pulse.and_then(|pulse| pulse.records.as_ref()) {
         labs.extend(revisions.keys().map(|lab| (printable(lab), Standing::Saved)));
     }
-    for work in class.labs() {
+    for work in claimed {
         let standing = of_folders.remove(&work.saved.name).unwrap_or(Standing::Nothing);
         if standing != Standing::Nothing && pulse.is_none_or(|pulse| work.belongs(pulse)) {
             labs.insert(work.saved.lab, standing);

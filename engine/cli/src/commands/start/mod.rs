@@ -11,7 +11,7 @@ use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
 use clap::Args;
-use labkit_class_client::{Membership, catch_up, send_rest, student_of};
+use labkit_class_client::{catch_up, memberships, send_rest, student_of};
 use labkit_commands::student::is_same_id;
 use labkit_course::{LabFolder, Mode};
 use labkit_course_files::SelectedLab;
@@ -144,7 +144,7 @@ fn plan_start(
     found: &SelectedLab,
     continues: Continues,
 ) -> Result<StartPlan, Failure> {
-    if let Some(class) = Membership::of(&found.owner().course)
+    if let Some(class) = memberships::find(&found.owner().course)
         && student::given(arguments).is_some_and(|given| !is_same_id(&given, &class.id))
     {
         screen.warn(text!(

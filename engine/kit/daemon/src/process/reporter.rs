@@ -7,7 +7,9 @@ use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 
-use labkit_class_client::{ExamState, LabWork, Membership, Pulse, Standing, printable};
+use labkit_class_client::{
+    ExamState, LabWork, Membership, Pulse, Standing, claims, memberships, printable, sync,
+};
 use labkit_course::Mode;
 use labkit_live::LiveLab;
 use labkit_live::protocol::requests::Deadline;
@@ -144,7 +146,8 @@ impl ServerLink {
     /// Sends one report, and returns the time until the next. The student may join or leave a class while the lab
     /// runs.
     fn report(&mut self) -> Duration {
-        let class = Membership::of(&self.owner.course).filter(|class| class.owns(&self.saved));
+        let class = memberships::find(&self.owner.course)
+            .filter(|class| claims::try_claim(class, &self.saved).unwrap_or(false));
         let outcome = class.as_ref().map(|class| self.exchange(class));
         self.connection = match &outcome {
             None => Connection::None,
@@ -175,10 +178,10 @@ impl ServerLink {
         let pulse = class.server.pulse(is_latest.then_some(self.lab.as_str()), None)?;
         let is_exam = self.owner.mode == Mode::Exam;
         self.fill_inbox(class, &pulse);
-        class.note_pulse(&pulse);
-        let standing = LabWork { class, is_exam, saved: self.saved.clone() }.send(&pulse)?;
+        memberships::note_pulse(class, &pulse);
+        let standing = LabWork { membership: class, is_exam, saved: self.saved.clone() }.send(&pulse)?;
         if self.connection == Connection::Offline {
-            class.send_all(&pulse)?;
+            sync::send_all(class, &pulse)?;
         }
         Ok(standing)
     }
