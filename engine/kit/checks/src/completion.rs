@@ -139,7 +139,7 @@ impl Check {
             sentences.push(text!("We ran `{command}`.", command = script.file));
         }
         // A step keeps its escapes until it runs.
-        Text::joined(&sentences, " ").map(|text| self.secrets.written(&text.replace("$${", "${")))
+        Text::joined(&sentences, " ").map(|text| self.secrets.mask_check_text(&text.replace("$${", "${")))
     }
 
     /// An empty check that hides the same.

@@ -54,7 +54,7 @@ impl Check {
         finding.known_words = self.secrets.written_by_student(run);
         // A problem of the student's objects could also give away what a part of the check hides.
         if shows_cause && !self.has_hidden_part() {
-            let secrets = self.secrets.knowing(&finding.known_words);
+            let secrets = self.secrets.with_known_words(&finding.known_words);
             add_problem_of_work(run, finding, &secrets).await;
         }
     }
@@ -89,8 +89,8 @@ async fn add_problem_of_work(run: &Run, finding: &mut Finding, secrets: &Secrets
         let Some(key) = key_of(object) else { continue };
         let links = labkit_why::problem(simulation, &object.kind, key).await;
         if !links.is_empty() {
-            let problem =
-                Text::joined(links.iter().map(|link| &link.text), " ").map(|text| secrets.found(text));
+            let problem = Text::joined(links.iter().map(|link| &link.text), " ")
+                .map(|text| secrets.mask_cluster_text(text));
             subject.facts.push(Fact::new(text!("problem", context = "of an object"), problem));
             return;
         }

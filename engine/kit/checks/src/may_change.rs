@@ -45,8 +45,8 @@ impl Task {
 fn describe(selection: &Selection, secrets: &Secrets) -> Text {
     let fields: String = selection.fields.iter().map(|path| format!(" .{path}")).collect();
     let reference = selection.reference().to_string();
-    let object = secrets.written(&format!("`{reference}{fields}`"));
-    if secrets.written(&reference) == reference {
+    let object = secrets.mask_check_text(&format!("`{reference}{fields}`"));
+    if secrets.mask_check_text(&reference) == reference {
         return Text::plain(object);
     }
     text!("{object} (its name is for you to find)")

@@ -125,7 +125,7 @@ impl Sentence {
                 value => plain_text(&value),
             };
             // The values come from the student, and are printed in a terminal.
-            let shown = check.secrets.found(&shown).replace(char::is_control, " ");
+            let shown = check.secrets.mask_cluster_text(&shown).replace(char::is_control, " ");
             values.insert(source, Value::from(shown.trim()));
         }
         let text = self.text();

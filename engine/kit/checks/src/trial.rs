@@ -127,7 +127,7 @@ impl TrialCheck {
     /// Lets the findings show the hidden values that the student has written.
     pub(crate) fn reveal_students_words(&mut self, run: &Run) {
         for check in &mut self.checks {
-            check.secrets = check.secrets.knowing(&check.secrets.written_by_student(run));
+            check.secrets = check.secrets.with_known_words(&check.secrets.written_by_student(run));
         }
     }
 

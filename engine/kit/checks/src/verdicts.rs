@@ -199,7 +199,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     }
     let (finding, expected) = as_shown(check, finding, passed);
     let actual = if passed && finding.is_empty() { text!("as expected") } else { finding.summary() };
-    let error = error.map(|error| error.map(|error| check.secrets.found(error)));
+    let error = error.map(|error| error.map(|error| check.secrets.mask_cluster_text(error)));
     let has_program_error = check.trial.is_some() && evidence[PROGRAM_ERROR] == true;
     let evidence =
         if check.reports_objects { Arc::unwrap_or_clone(evidence) } else { with_objects_named(&evidence) };
@@ -250,10 +250,10 @@ fn as_shown(check: &Check, mut finding: Finding, passed: bool) -> (Finding, Text
     {
         hide.apply(&mut finding);
     }
-    check.secrets.knowing(&finding.known_words).hide_in(&mut finding);
+    check.secrets.with_known_words(&finding.known_words).hide_in(&mut finding);
     let mut finding = finding.finished();
     let expected = match check.as_verb().code() {
-        Some(code) if check.hide.is_none() => Text::plain(check.secrets.written(code)),
+        Some(code) if check.hide.is_none() => Text::plain(check.secrets.mask_check_text(code)),
         _ => finding.summary_of_wanted(),
     };
     if passed {

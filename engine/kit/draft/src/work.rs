@@ -100,7 +100,7 @@ impl Work {
         let is_free = |name: &String| {
             name != "submission.yaml" && taken.get(name).is_none_or(|earlier| *earlier == content)
         };
-        let name = names.find(is_free).expect("the names do not end");
+        let name = names.find(is_free).expect("there are more numbers than files");
         taken.insert(name.clone(), content.clone());
         self.files.insert(name.clone(), content);
         name

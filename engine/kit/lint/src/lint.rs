@@ -325,7 +325,10 @@ fn own_submissions<'a>(lab: &'a LabFolder, nothing: &'a Submission) -> Vec<OwnSu
 /// Lists the runs of each submission on seeds 1 to `seeds`. The solution also runs on the further seeds that are needed
 /// to see every case of the lab's variants.
 fn jobs<'a>(lab: &LabFolder, submissions: &'a [OwnSubmission<'a>], seeds: u64) -> Vec<Job<'a>> {
-    let solution = submissions.iter().position(|own| own.role == Role::Right).expect("a lab has a solution");
+    let solution = submissions
+        .iter()
+        .position(|submission| submission.role == Role::Right)
+        .expect("a lab has a solution");
     let job = |index: usize, seed: u64| Job {
         own: &submissions[index],
         seed,

@@ -15,6 +15,8 @@ use crate::lint::LintResult;
 
 /// The number of a drill that is put together from given causes, and not drawn.
 const UNNUMBERED: u32 = 0;
+/// The seed of such a drill. That of any other is its number.
+const UNNUMBERED_SEED: u64 = 1;
 
 /// The result that some steps must get.
 #[derive(Clone, Copy)]
@@ -25,11 +27,11 @@ enum Expected {
     FewerPoints,
 }
 
-/// Tests each of the named causes alone, and the drills with the numbers 1 to `drills`.
+/// Tests each of the named causes alone, and the drills with the numbers 1 to `drill_count`.
 pub fn lint_drills(
     catalogue: &Catalogue,
     causes: &[&str],
-    drills: u32,
+    drill_count: u32,
     executor: Executor<'_>,
 ) -> LintResult {
     // The application is first tested without any cause.
@@ -39,10 +41,13 @@ pub fn lint_drills(
             all.push(catalogue.unnumbered(vec![(name, cause)]));
         }
     }
-    all.extend((1..=drills).map(|number| catalogue.draw(number)));
+    all.extend((1..=drill_count).map(|number| catalogue.draw(number)));
 
-    let mut result =
-        LintResult { lab: folder_of(&catalogue.application), seeds: drills.into(), ..LintResult::default() };
+    let mut result = LintResult {
+        lab: folder_of(&catalogue.application),
+        seeds: drill_count.into(),
+        ..LintResult::default()
+    };
     for of_drill in executor::map(executor, &all, lint_drill) {
         result.runs += of_drill.runs;
         result.problems.extend(of_drill.problems);
@@ -73,7 +78,7 @@ fn run_drill(drill: &Drill<'_>) -> Vec<Option<Text>> {
             return vec![Some(message)];
         }
     };
-    let seed = drill.number.max(1).into();
+    let seed = if drill.number == UNNUMBERED { UNNUMBERED_SEED } else { drill.number.into() };
     let run = |name: &str, steps: &[Step], expected: Expected| {
         let submission = Submission { steps: steps.to_vec(), ..lab.start.clone() };
         let report = grade(&lab, &submission, &trusted(name, seed));
@@ -98,6 +103,14 @@ fn run_drill(drill: &Drill<'_>) -> Vec<Option<Text>> {
     outcomes
 }
 
+/// Describes the first step that has failed, as the continuation of a sentence.
+fn first_step_error(report: &Report) -> Option<Text> {
+    report.steps.iter().find_map(|step| {
+        let error = step.error_text()?;
+        Some(error.map(|error| format!("; {}: {error}", step.command)))
+    })
+}
+
 /// Describes how a report differs from the expected result.
 fn problem(report: &Report, expected: Expected) -> Option<Text> {
     if let Some(bug) = report.bugs.first() {
@@ -109,13 +122,11 @@ fn problem(report: &Report, expected: Expected) -> Option<Text> {
             first_check.verdict.is_good().then(|| text!("the first check passes without a repair"))
         }
         Expected::FewerPoints => report.passed().then(|| text!("earns all points")),
-        Expected::AllPoints => (!report.passed()).then(|| {
-            let step = report.steps.iter().find_map(|step| {
-                Some(step.error_text()?.map(|error| format!("; {}: {error}", step.command)))
-            });
+        Expected::AllPoints if report.passed() => None,
+        Expected::AllPoints => {
             let failed = failure_summary(report);
-            let step = step.unwrap_or_default();
-            text!("failed: {failed}{step}")
-        }),
+            let step = first_step_error(report).unwrap_or_default();
+            Some(text!("failed: {failed}{step}"))
+        }
     }
 }

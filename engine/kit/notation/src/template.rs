@@ -67,6 +67,7 @@ fn closing_brace(text: &str) -> Option<usize> {
 pub fn expressions(value: &Value, pointer: &str, found: &mut Vec<(String, String)>) {
     match value {
         Value::String(text) => {
+            // A text with an unclosed `${` has no templates.
             for piece in pieces(text).unwrap_or_default() {
                 if let Piece::Expression(expression) = piece {
                     found.push((pointer.to_owned(), expression));
@@ -130,9 +131,9 @@ pub fn substitute(value: &mut Value, known: &BTreeMap<String, Value>, pass: Pass
             // A text with an unclosed `${` has no templates.
             let Ok(pieces) = pieces(text) else { return };
             if let [Piece::Expression(name)] = pieces.as_slice()
-                && let Some(known) = known.get(name)
+                && let Some(replacement) = known.get(name)
             {
-                *value = known.clone();
+                *value = replacement.clone();
                 return;
             }
             *text = pieces.iter().map(|piece| filled_piece(piece, known, pass)).collect();

@@ -163,7 +163,7 @@ impl<'a> Grading<'a> {
             add_timeline(&run, &mut report);
         }
         let observation = observation.map(|observation| observation.end(run.simulation()));
-        let mut graded = GradedRun::read(&run, report, keep).await;
+        let mut graded = GradedRun::heal_and_read(&run, report, keep).await;
         graded.observation = observation.unwrap_or_default();
         let implied_date = implied_date(&run, &script.submission).await;
         if let Ok(Some(last_task)) = ending {

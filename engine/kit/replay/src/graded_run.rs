@@ -33,7 +33,7 @@ pub enum Keep {
 pub struct GradedRun {
     pub report: Report,
     pub trace: Vec<Record>,
-    /// `None` if etcd could not be read at the end.
+    /// `None` if it was not asked for, or if etcd could not be read at the end.
     pub store: Option<StoreHistory>,
     pub observation: Observation,
     states: Vec<StateChange>,
@@ -61,8 +61,9 @@ impl GradedRun {
         GradedRun { report, ..GradedRun::default() }
     }
 
-    /// Heals the faults of a run that has ended, and reads what is to be kept.
-    pub(crate) async fn read(run: &Run, mut report: Report, keep: Keep) -> GradedRun {
+    /// Heals the faults of a run that has ended, and reads what is to be kept. The caller adds the observation, which it
+    /// takes before the faults are healed.
+    pub(crate) async fn heal_and_read(run: &Run, mut report: Report, keep: Keep) -> GradedRun {
         let end = run.last_message();
         let states = run.simulation().state_changes(0);
         // etcd cannot answer without a majority.
@@ -118,8 +119,9 @@ impl GradedRun {
             hidden: &BTreeSet::new(),
         };
         let mut excerpt = Extractor::read_run(sources, &report, &task_setups);
-        excerpt.hidden_task = lab.lab.tasks.iter().position(|task| task.id == YOUR_TURN && options.trusted);
+        excerpt.hidden_task = None;
         if options.trusted {
+            excerpt.hidden_task = lab.lab.tasks.iter().position(|task| task.id == YOUR_TURN);
             excerpt.writes = Writes::of(sources.trace, requests);
         }
         (report, excerpt)

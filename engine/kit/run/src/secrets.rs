@@ -1,3 +1,4 @@
+//! Masks what a finding must not reveal.
 //!
 //! These are the variants (values that differ between students) that the lab's page does not print, and the parts of a
 //! finding that a check declares with `hide`.
@@ -43,6 +44,7 @@ impl Secrets {
         let texts = used.iter().filter_map(|(pointer, _)| check.pointer(pointer)?.as_str());
         let mut words = Vec::new();
         for text in texts {
+            // A text with an unclosed `${` is never filled in, so it holds no variant.
             words.extend(secret_words(&pieces(text).unwrap_or_default(), values));
         }
         // A finding shows the data of a Secret decoded.
@@ -76,19 +78,19 @@ impl Secrets {
         words.filter(|word| texts.iter().any(|text| has_word(text, word))).cloned().collect()
     }
 
-    /// Returns these secrets, except that [`Secrets::found`] does not mask the given words.
-    pub fn knowing(&self, words: &[String]) -> Secrets {
+    /// Returns these secrets, except that [`Secrets::mask_cluster_text`] does not mask the given words.
+    pub fn with_known_words(&self, words: &[String]) -> Secrets {
         Secrets { words: self.words.clone(), known: [&self.known, words].concat() }
     }
 
     /// Masks a text from the check, such as a name, a selector or a key.
-    pub fn written(&self, text: &str) -> String {
+    pub fn mask_check_text(&self, text: &str) -> String {
         self.words.iter().fold(text.to_owned(), |text, word| replace_word(&text, &word.plain, &word.masked))
     }
 
     /// Masks a text from the cluster, such as a value or a log. A number by itself stays, because masking it would show
     /// that it equals the variant. In `app=17` and `/orders/17`, it is a part of a name.
-    pub fn found(&self, text: &str) -> String {
+    pub fn mask_cluster_text(&self, text: &str) -> String {
         let mut text = text.to_owned();
         for SecretWord { plain, masked } in &self.words {
             if self.known.contains(plain) {
@@ -108,7 +110,7 @@ impl Secrets {
             return;
         }
         for subject in &mut finding.subjects {
-            subject.name = subject.name.map(|name| self.written(name));
+            subject.name = subject.name.map(|name| self.mask_check_text(name));
         }
         for fact in finding.facts_mut() {
             self.hide_in_fact(fact);
@@ -116,17 +118,17 @@ impl Secrets {
         // The author's own sentence may state a variant, so it is set aside while the others are masked.
         let authors_sentence = finding.says.take();
         for sentence in finding.sentences_mut() {
-            *sentence = sentence.map(|text| self.found(text));
+            *sentence = sentence.map(|text| self.mask_cluster_text(text));
         }
         finding.says = authors_sentence;
         finding.command.take_if(|command| self.occur_in(command));
     }
 
     fn hide_in_fact(&self, fact: &mut Fact) {
-        fact.label = fact.label.map(|label| self.written(label));
+        fact.label = fact.label.map(|label| self.mask_check_text(label));
         match &mut fact.found {
-            Datum::Raw(value) => *value = self.found_in(value),
-            Datum::Words(words) => *words = words.map(|words| self.found(words)),
+            Datum::Raw(value) => *value = self.mask_cluster_value(value),
+            Datum::Words(words) => *words = words.map(|words| self.mask_cluster_text(words)),
             _ => {}
         }
         let wants_secret = match &fact.wanted {
@@ -141,17 +143,18 @@ impl Secrets {
 
     /// Whether a text contains a secret word.
     fn occur_in(&self, text: &str) -> bool {
-        self.written(text) != text
+        self.mask_check_text(text) != text
     }
 
     /// Masks the strings and the keys of a value from the cluster.
-    fn found_in(&self, value: &Value) -> Value {
+    fn mask_cluster_value(&self, value: &Value) -> Value {
         match value {
-            Value::String(text) => self.found(text).into(),
-            Value::Array(items) => items.iter().map(|item| self.found_in(item)).collect(),
-            Value::Object(fields) => {
-                fields.iter().map(|(name, field)| (self.found(name), self.found_in(field))).collect()
-            }
+            Value::String(text) => self.mask_cluster_text(text).into(),
+            Value::Array(items) => items.iter().map(|item| self.mask_cluster_value(item)).collect(),
+            Value::Object(fields) => fields
+                .iter()
+                .map(|(name, field)| (self.mask_cluster_text(name), self.mask_cluster_value(field)))
+                .collect(),
             other => other.clone(),
         }
     }
@@ -277,10 +280,13 @@ mod tests {
         let check = json!({"etcd": {"keys": [{"key": "/orders/${order}"}]}});
         let secrets = Secrets::of(&check, &BTreeMap::from([("order".to_owned(), json!(17))]));
         assert_eq!(
-            secrets.written("17 /orders/17 ports[port=17] 170"),
+            secrets.mask_check_text("17 /orders/17 ports[port=17] 170"),
             "*** /orders/*** ports[port=***] 170"
         );
-        assert_eq!(secrets.found("17 /orders/17 app=17 /orders/170"), "17 /orders/*** app=*** /orders/170");
+        assert_eq!(
+            secrets.mask_cluster_text("17 /orders/17 app=17 /orders/170"),
+            "17 /orders/*** app=*** /orders/170"
+        );
     }
 
     #[test]

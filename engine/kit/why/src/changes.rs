@@ -147,6 +147,7 @@ impl ChangeLog {
     /// Returns the objects that a user has deleted and that are still missing.
     pub fn deleted_by_users(&self) -> Vec<Deletion> {
         let changes = self.read();
+        // By key: a user's last write. It moves to `missing` when the object disappears, whoever has removed it.
         let mut last_of_user = BTreeMap::new();
         let mut missing = BTreeMap::new();
         for change in &changes.writes {
@@ -155,8 +156,8 @@ impl ChangeLog {
             }
             if change.after.is_some() {
                 missing.remove(&change.key);
-            } else {
-                missing.extend(last_of_user.remove_entry(&change.key));
+            } else if let Some(users_change) = last_of_user.remove(&change.key) {
+                missing.insert(&change.key, users_change);
             }
         }
         let mut deletions = Vec::new();
@@ -203,8 +204,10 @@ impl LogState {
         let size = |write: &Write| write.after.as_ref().or(write.before.as_ref()).map_or(0, Bytes::len);
         self.bytes += size(&write);
         self.writes.push_back(Arc::new(write));
-        while self.bytes > BYTES_MAX {
-            self.bytes -= self.writes.pop_front().map_or(self.bytes, |oldest| size(&oldest));
+        while self.bytes > BYTES_MAX
+            && let Some(oldest) = self.writes.pop_front()
+        {
+            self.bytes -= size(&oldest);
             self.has_dropped_writes = true;
         }
     }

@@ -182,7 +182,9 @@ async fn reproduces(copy: &Cluster, log: &ChangeLog, id: &Id, symptom: &Observat
 /// neither does that nor fails.
 async fn recovery(copy: &Cluster, log: &ChangeLog, id: &Id) -> Option<Proof> {
     let mut working_time: Option<Duration> = None;
-    let observations_max = OBSERVATIONS_AFTER + 2 * STEADY_PERIOD.div_duration_f32(INTERVAL) as u32;
+    let observations_per_period = STEADY_PERIOD.div_duration_f32(INTERVAL) as u32;
+    // A second period lets an object start over after a lapse.
+    let observations_max = OBSERVATIONS_AFTER + 2 * observations_per_period;
     for number in 1..=observations_max {
         tokio::time::sleep(INTERVAL).await;
         let observation = observe(copy, log, id).await?;
@@ -193,7 +195,7 @@ async fn recovery(copy: &Cluster, log: &ChangeLog, id: &Id) -> Option<Proof> {
             Observation::Stuck(_) if number >= OBSERVATIONS_AFTER => return Some(Proof::Insufficient),
             Observation::Stuck(_) | Observation::Undecided => None,
         };
-        if observation == Observation::Healthy && working_time >= Some(STEADY_PERIOD) {
+        if observation == Observation::Healthy && working_time.is_some_and(|time| time >= STEADY_PERIOD) {
             return Some(Proof::Confirmed);
         }
     }

@@ -145,9 +145,9 @@ impl Work {
             }
         };
         let files_of_origin = || self.file_versions().filter(|version| version.computer == origin.computer);
-        if journal.files != self.files()
-            && files_of_origin().all(|version| version.changed < journal.header.at)
-        {
+        // An old journal must not undo the changes that its computer has made to the files since.
+        let is_newer = || files_of_origin().all(|version| version.changed < journal.header.at);
+        if journal.files != self.files() && is_newer() {
             let mut view = HomeView::of(files_of_origin());
             changes.extend(self.save_files(&mut view, origin.computer, &journal.files, journal.header.at));
         }
@@ -158,11 +158,14 @@ impl Work {
     /// Finds an entry that the draft was made from, or that an earlier import has made from it.
     fn find_imported(&self, draft: &Draft<'_>, origin: Origin<'_>) -> Option<EntryId> {
         let state_digest = digest(&draft.state);
-        let is_as_new = |id: EntryId| match origin.receipt {
+        // An entry with the same state stands for the draft only if it has the same receipt, or else is not older.
+        let is_up_to_date = |id: EntryId| match origin.receipt {
             Some(receipt) => self.receipt(id) == Some(receipt) && self.covers(id, draft),
             None => self.last_moment(id).is_some_and(|last| last.date >= draft.moment.date),
         };
-        let equal = self.entries().filter(|(id, entry)| entry.state_digest == state_digest && is_as_new(*id));
+        let equal =
+            self.entries().filter(|(id, entry)| entry.state_digest == state_digest && is_up_to_date(*id));
+        // Entries that began no later than the draft come first, and among them the most recent one.
         let (id, _) =
             equal.max_by_key(|(_, entry)| (entry.moment.date <= draft.moment.date, entry.recency()))?;
         Some(id)
@@ -178,7 +181,11 @@ impl Work {
         let mut parent = None;
         if let Some((id, latest)) = self.entries().max_by_key(|(_, entry)| entry.recency()) {
             let state = self.state(id)?;
-            let arrived_earlier = origin.receipt.is_some() && origin.receipt < self.receipt(id);
+            // A journal that arrived before the latest entry needs an entry of its own, to keep its earlier receipt.
+            let arrived_earlier = origin
+                .receipt
+                .zip(self.receipt(id))
+                .is_some_and(|(of_journal, of_entry)| of_journal < of_entry);
             if state == draft.state && self.covers(id, &draft) && !arrived_earlier {
                 if origin.receipt.is_none_or(|receipt| !self.is_closed(id, receipt)) {
                     self.save_tail(id, draft.moment, changes);

@@ -136,7 +136,7 @@ impl StartPlan {
             Some(id) => progress::remember_student(&owning_course, id)
                 .unwrap_or_else(|failure| screen.warn(failure.message)),
             None if live.lab.lab.assigns_variants() => {}
-            None => live.default_student(progress::remembered_student(&owning_course)),
+            None => live.set_student_if_none(progress::remembered_student(&owning_course)),
         }
         Ok(DaemonOptions {
             live,

@@ -8,6 +8,9 @@ use super::edits::{items, remove};
 use super::inline::remove_from_embedded;
 use crate::exam::{Exam, ExamQuestion};
 
+/// The fields of a task that an exam does not hand out. Students can read every field that is not listed here.
+const SECRET_TASK_FIELDS: &[&str] = &["checks", "needs", "endsWith", "hints", "explanation"];
+
 impl LabFolder {
     /// Returns `lab.yaml` for an exam: the cluster, its setup and the faults, without checks and hints. It is written
     /// in the JSON subset of YAML, in which no value depends on the YAML version.
@@ -15,7 +18,7 @@ impl LabFolder {
         let mut lab = self.document.clone();
         let questions = self.exam_questions();
         for task in items(&mut lab, "tasks") {
-            remove(Some(task), &["checks", "needs", "endsWith", "hints", "explanation"]);
+            remove(Some(task), SECRET_TASK_FIELDS);
         }
         // The student performs these steps now, so they are a part of the solution.
         remove(lab.get_mut("submission"), &["earlier", "continues"]);
@@ -48,10 +51,10 @@ impl LabFolder {
             let written_checks =
                 list(written_task, "checks").iter().filter(|check| check["answer"].is_object());
             for (answer, written_check) in task.answer_checks().zip(written_checks) {
-                if questions
-                    .iter()
-                    .any(|asked| asked.question.task == task.id && asked.question.id == answer.id)
-                {
+                let is_same = |asked: &WrittenQuestion| {
+                    asked.question.task == task.id && asked.question.id == answer.id
+                };
+                if questions.iter().any(is_same) {
                     continue;
                 }
                 let question = ExamQuestion {

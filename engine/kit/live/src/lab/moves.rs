@@ -130,7 +130,7 @@ impl LiveOptions {
         // A file that does not fit the lab must leave nothing behind.
         Restart::of(name, journal.clone(), &self.lab)?;
         let entry = self.merge_history(&parsed)?;
-        self.default_student(journal.header.student.clone());
+        self.set_student_if_none(journal.header.student.clone());
         self.restore_files(&journal.files, now);
         let kind = MoveKind::Import { damaged: parsed.lost };
         self.move_to(Destination { journal, entry, cause: Cause::Restore, kind }, now)

@@ -89,7 +89,7 @@ impl OpenWork {
 impl LiveOptions {
     /// Takes over the work that the host has stored, with its files, and its student if none is named yet.
     pub fn open_work(&self, work: Work, computer: Computer, now: Timestamp) {
-        self.default_student(work.student().map(str::to_owned));
+        self.set_student_if_none(work.student().map(str::to_owned));
         self.restore_files(&work.files(), now);
         *self.work.lock() = OpenWork::new(work, computer, &self.lab.lab);
     }

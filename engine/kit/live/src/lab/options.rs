@@ -53,7 +53,7 @@ impl LiveOptions {
     }
 
     /// Sets the student's ID, unless there is one.
-    pub fn default_student(&self, student: Option<String>) {
+    pub fn set_student_if_none(&self, student: Option<String>) {
         if self.student().is_none() {
             self.student.send_replace(student);
         }
@@ -145,6 +145,7 @@ impl LiveOptions {
             }
             session.keep_limited_tries(|| {
                 let current = self.work.lock().current()?;
+                // Work whose current entry cannot be rebuilt has no tries to carry over.
                 Some(self.journal_of(current).ok()?.snapshot)
             });
             (session, Vec::new())

@@ -155,7 +155,15 @@ fn without_paragraphs_for_the_page(mut blocks: Vec<Block<'_>>) -> Vec<Block<'_>>
 }
 
 /// Assigns each block to its part.
+///
+/// - A task directive begins that task, and replaces a heading right before it.
+/// - After the first task, a section heading begins the next task, or the lesson if no task follows.
+/// - An `afterwards` directive gives its scope, and a heading right before it, to the lesson.
+/// - A `runbook` directive gives the rest of its scope to the runbook. The next task ends both scopes.
 fn with_parts<'a>(blocks: &[Block<'a>]) -> Vec<(Part<'a>, Block<'a>)> {
+    /// Deeper headings divide a part.
+    const SECTION_LEVEL: usize = 2;
+
     let mut part = Part::Introduction;
     let mut afterwards_end = 0;
     let mut runbook_end = 0;
@@ -175,7 +183,7 @@ fn with_parts<'a>(blocks: &[Block<'a>]) -> Vec<(Part<'a>, Block<'a>)> {
                 if opener.and_then(Block::task).is_some() {
                     continue;
                 }
-                if level <= 2 && part != Part::Introduction {
+                if level <= SECTION_LEVEL && part != Part::Introduction {
                     part = later.find_map(Block::task).map_or(Part::Lesson, Part::Task);
                 }
             }

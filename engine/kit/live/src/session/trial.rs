@@ -184,11 +184,11 @@ impl OpenedTrial {
 
     /// Masks the secret variants in the steps and their errors. The messages stay as the cluster has sent them.
     fn mask(&mut self, secrets: &Secrets) {
-        let found = |text: &Text| text.map(|text| secrets.found(text));
+        let found = |text: &Text| text.map(|text| secrets.mask_cluster_text(text));
         let found_plain = |text: &str| found(&Text::plain(text)).en;
         self.problem = self.problem.as_ref().map(found);
         for step in &mut self.report.steps {
-            step.command = secrets.written(&step.command);
+            step.command = secrets.mask_check_text(&step.command);
             step.output = found_plain(&step.output);
             step.error = step.error.as_deref().map(found_plain);
             step.localized_error = step.localized_error.as_ref().map(found);

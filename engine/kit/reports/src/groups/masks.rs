@@ -67,7 +67,9 @@ fn with_word_replaced(text: &str, word: &str, replacement: &str) -> String {
 pub(super) fn without_names(text: &str) -> String {
     let masked = OBJECT.replace_all(text, |object: &Captures<'_>| {
         let kind = &object["kind"];
-        let is_kind = built_in_kind(kind).is_some() || (object["before"].is_empty() && text.contains(" -n "));
+        // A custom kind looks like a part of a path. It counts only at the start of a text that names a namespace.
+        let is_custom_kind = object["before"].is_empty() && text.contains(" -n ");
+        let is_kind = built_in_kind(kind).is_some() || is_custom_kind;
         if is_kind { format!("{}{kind}/…", &object["before"]) } else { object[0].to_owned() }
     });
     let masked = FLAG.replace_all(&masked, "");

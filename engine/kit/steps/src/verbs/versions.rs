@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use http::Method;
+use http::{Method, StatusCode};
 use labkit_reports::request_info::RequestInfo;
 use labkit_run::StepFailure;
 use labkit_run::state::Run;
@@ -60,7 +60,11 @@ impl Request {
 
     /// Whether an outdated version causes this status code: Conflict, Gone, or the failed test of a JSON patch.
     pub(super) fn may_be_outdated(&self, code: u16) -> bool {
-        matches!(code, 409 | 410) || (code == 422 && self.patch_type == Some(RequestPatch::Json))
+        match StatusCode::from_u16(code) {
+            Ok(StatusCode::CONFLICT | StatusCode::GONE) => true,
+            Ok(StatusCode::UNPROCESSABLE_ENTITY) => self.patch_type == Some(RequestPatch::Json),
+            _ => false,
+        }
     }
 
     /// Returns the request with this run's versions instead of placeholders.
@@ -81,8 +85,9 @@ impl Request {
         Ok(request)
     }
 
-    /// Returns the current version of the request's object, or an empty string if it does not exist. The grader reads it, so
-    /// that the read neither needs the student's permissions nor counts in checks.
+    /// Returns the current version of the request's object, or an empty string if the server does not return the object.
+    /// The student's request is then sent all the same, and gets its own answer. The grader reads the version, so that the
+    /// read neither needs the student's permissions nor counts in checks.
     async fn read_version(&self, run: &Run) -> Result<String, StepFailure> {
         let info = RequestInfo::of(Method::GET.as_str(), &self.path);
         let parent = info.subresource.and_then(|name| info.path.strip_suffix(name)?.strip_suffix('/'));
@@ -112,10 +117,11 @@ impl Request {
             Some(Value::Array(operations)) => {
                 // An operation of a JSON patch has the version, the metadata or the whole object as its value.
                 for operation in operations {
+                    // For the path `/metadata`, the version is at `/resourceVersion` in the value.
                     if let Some(path) = operation["path"].as_str()
-                        && let Some(rest) = IN_OBJECT.strip_prefix(path)
+                        && let Some(in_value) = IN_OBJECT.strip_prefix(path)
                     {
-                        change_at(operation, &format!("/value{rest}"));
+                        change_at(operation, &format!("/value{in_value}"));
                     }
                 }
             }
