@@ -52,6 +52,7 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
 
 /// Whether the course of this folder or of this terminal's lab is that of a class.
 pub fn is_in_class(global: &Global) -> bool {
+    // This only chooses a hint. The commands that send work report a damaged list.
     let all = memberships::all().unwrap_or_default();
     if all.is_empty() {
         return false;

@@ -26,8 +26,8 @@ pub fn of_ended_lab(
     let next = text!("run this command in the folder of your course");
     let found = course::find(global, &latest.lab_argument).map_err(|failure| failure.next(next.clone()))?;
     let owner = found.owner();
-    let Some(saved) = owner.saved_work(&SavedWork::all(&state), name, &student_of(&owner.course, None))
-    else {
+    let student = student_of(&owner.course, None)?;
+    let Some(saved) = owner.saved_work(&SavedWork::all(&state), name, &student) else {
         return Err(Failure::usage(text!("you have no saved work in {name}")).next(next));
     };
     let loaded = saved.read()?;

@@ -92,7 +92,8 @@ impl Store for Disk {
 
     fn has_class(&self) -> bool {
         let occupant = State::open().ok().and_then(|state| state.lab(&self.0.lab).occupant());
-        occupant.is_some_and(|occupant| memberships::find(&occupant.owner.course).is_some())
+        // If the list of classes is damaged, nothing is sent, and the running lab warns of that.
+        occupant.is_some_and(|occupant| matches!(memberships::find(&occupant.owner.course), Ok(Some(_))))
     }
 
     fn snapshot_folder(&self) -> PathBuf {

@@ -32,7 +32,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ReviewArguments) -> Out
         return Ok(Exit::Passed);
     }
     stop_solved_questions(screen)?;
-    let class = memberships::find(&course.key());
+    // `Study` has the warning for a damaged list of classes.
+    let class = memberships::find(&course.key()).unwrap_or(None);
     if let Some(class) = &class {
         exchange_record(screen, class);
     }

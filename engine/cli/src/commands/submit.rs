@@ -118,7 +118,7 @@ fn work_to_submit<'a>(
 /// `labkit submit --all`: writes one ZIP file, named after the student.
 fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
     let course = course::outline(global)?;
-    let class = memberships::find(&course.key());
+    let class = memberships::find(&course.key())?;
     let exams = class.map(|class| join::fetched_exams(screen, global, &class)).unwrap_or_default();
     let chosen = work_to_submit(screen, &course, &exams)?;
     let id_in_work = || chosen.iter().find_map(|work| work.loaded.work.student().map(str::to_owned));
@@ -173,8 +173,8 @@ fn warn_about_ids(screen: &Screen, chosen: &[BestWork<'_>], student: Option<&str
 /// Finds the student's best work in each lab of one course, and warns about work that is damaged or left out.
 fn find_best_work<'a>(screen: &Screen, course: &'a Outline) -> Result<Vec<BestWork<'a>>, Failure> {
     let state = State::open()?;
-    let all = SavedWork::all(&state);
-    let student = student_of(&course.key(), None);
+    let all = SavedWork::try_all(&state)?;
+    let student = student_of(&course.key(), None)?;
     let mut chosen = Vec::new();
     for (_, lab) in course.labs() {
         let owner = Owner { course: course.key(), mode: lab.lab.mode() };

@@ -47,7 +47,7 @@ pub fn work_kept_apart(membership: &Membership) -> Result<Vec<Text>, Failure> {
 }
 
 fn folders_by_lab(course: &CourseKey) -> Result<Vec<LabFolders>, Failure> {
-    let all = SavedWork::all(&State::open()?);
+    let all = SavedWork::try_all(&State::open()?)?;
     let labs: BTreeSet<&str> = all.iter().map(|saved| saved.lab.as_str()).collect();
     let mut groups = Vec::new();
     for mode in [Mode::Exam, Mode::Practice] {

@@ -2,7 +2,7 @@
 
 use labkit_course::Mode;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::{CourseKey, Owner, SavedWork};
+use labkit_storage::{CourseKey, SavedWork};
 use labkit_text::text;
 
 use crate::membership::Membership;
@@ -25,9 +25,8 @@ pub fn exchange_record(screen: &Screen, membership: &Membership) {
 
 /// Before a lab starts: merges the server's work in this lab, and sends the work that is left in any. Without the server,
 /// the lab starts with the work on this computer.
-pub fn catch_up(screen: &Screen, owner: &Owner, saved: &SavedWork) {
-    let Some(membership) = memberships::find(&owner.course) else { return };
-    let work = LabWork { membership: &membership, is_exam: owner.mode == Mode::Exam, saved: saved.clone() };
+pub fn catch_up(screen: &Screen, membership: &Membership, mode: Mode, saved: &SavedWork) {
+    let work = LabWork { membership, is_exam: mode == Mode::Exam, saved: saved.clone() };
     if let Err(Failure { message, .. }) = exchange_before_start(screen, &work) {
         screen.warn(text!("starting with the work on this computer: {message}"));
     }
@@ -50,10 +49,12 @@ fn exchange_before_start(screen: &Screen, work: &LabWork<'_>) -> Result<(), Fail
     Ok(())
 }
 
-/// Sends what is left in a course, and warns if that fails. Returns `None` if the course has no class.
+/// Sends what is left in a course, and warns if that fails. Returns `None` if the course has no class, or if the
+/// membership or the work cannot be read.
 pub fn send_rest(screen: &Screen, course: &CourseKey) -> Option<Standings> {
-    let membership = memberships::find(course)?;
-    let labs = claims::claim_all(&membership).ok()?;
+    let warn = |failure: &Failure| warn_of_unsent_work(screen, failure);
+    let Ok(Some(membership)) = memberships::find(course).inspect_err(warn) else { return None };
+    let labs = claims::claim_all(&membership).inspect_err(warn).ok()?;
     let standings = LabWork::standings(&labs);
     if standings.values().all(|standing| *standing != Standing::Waiting) {
         exchange_record(screen, &membership);
@@ -61,7 +62,7 @@ pub fn send_rest(screen: &Screen, course: &CourseKey) -> Option<Standings> {
     }
     let sent = membership.server.pulse(None, None).and_then(|pulse| send_all(&membership, &pulse));
     Some(sent.unwrap_or_else(|failure| {
-        warn_of_unsent_work(screen, &failure);
+        warn(&failure);
         LabWork::standings(&labs)
     }))
 }

@@ -1,7 +1,8 @@
 //! Reads and changes `classes.json`, the list of the classes that this computer has joined.
 
 use std::collections::BTreeSet;
-use std::{fs, io};
+use std::fs;
+use std::io::ErrorKind;
 
 use labkit_screen::Failure;
 use labkit_storage::files::{cannot_read, cannot_write, lock, write_atomically};
@@ -16,7 +17,9 @@ use crate::server::Pulse;
 pub fn all() -> Result<Vec<Membership>, Failure> {
     let file = State::open()?.classes_file();
     match fs::read(&file) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
+            Ok(Vec::new())
+        }
         Err(error) => Err(cannot_read(&file, &error)),
         // The parser's message could quote a token.
         Ok(bytes) => serde_json::from_slice(&bytes).map_err(|_| {
@@ -26,9 +29,9 @@ pub fn all() -> Result<Vec<Membership>, Failure> {
     }
 }
 
-/// Returns the membership in the class of a course.
-pub fn find(course: &CourseKey) -> Option<Membership> {
-    all().ok()?.into_iter().find(|membership| membership.is_for(course))
+/// Returns the membership in the class of a course. A damaged list is an error, because the course may have a class.
+pub fn find(course: &CourseKey) -> Result<Option<Membership>, Failure> {
+    Ok(all()?.into_iter().find(|membership| membership.is_for(course)))
 }
 
 /// Changes the list under a lock.
@@ -70,11 +73,11 @@ pub(crate) fn set_record_refused(course: &CourseKey, is_refused: bool) -> bool {
 }
 
 /// Identifies the person at the terminal. `given` is the ID of the command line.
-pub fn student_of(course: &CourseKey, given: Option<String>) -> Student {
-    match find(course) {
+pub fn student_of(course: &CourseKey, given: Option<String>) -> Result<Student, Failure> {
+    Ok(match find(course)? {
         Some(membership) => membership.student(),
         None => student_outside_class(course, given),
-    }
+    })
 }
 
 /// Identifies the person at the terminal by the ID that is given, or else by the one that was entered last.

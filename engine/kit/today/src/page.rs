@@ -24,7 +24,8 @@ fn try_answer(named: Option<&Path>, request: &TodayRequest, seed: Seed) -> Resul
     of_page.merge(request.record.as_bytes());
     request.add_exam_results(&mut of_page);
     record::merge(&course.key(), of_page.to_text().as_bytes())?;
-    if let Some(class) = memberships::find(&course.key()) {
+    // `Study` has the warning for a damaged list of classes.
+    if let Ok(Some(class)) = memberships::find(&course.key()) {
         sync::exchange_record_quietly(&class);
     }
     let study = Study::of(course)?;

@@ -1,6 +1,6 @@
 //! The student's points and labs in a course, and the lab that comes next.
 
-use labkit_class_client::student_of;
+use labkit_class_client::{student_of, student_outside_class};
 use labkit_course::drills::parse_review_name;
 use labkit_course::{LabOutline, Mode};
 use labkit_course_files::Outline;
@@ -33,7 +33,9 @@ impl StudentProgress {
     pub fn of(course: &Outline) -> Result<StudentProgress, Failure> {
         let state = State::open()?;
         let all_work = SavedWork::all(&state);
-        let student = student_of(&course.key(), None);
+        // The overview must open with a damaged list of classes. `Study` has the warning.
+        let student =
+            student_of(&course.key(), None).unwrap_or_else(|_| student_outside_class(&course.key(), None));
         let students_work = |name: &str| owner_of(course, name).saved_work(&all_work, name, &student);
 
         // A lab of another course can be continued from here only by its path.

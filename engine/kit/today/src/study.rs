@@ -1,7 +1,7 @@
 //! Loads a student's record, and the parts of the course that it refers to.
 
 use chrono::{Local, TimeZone};
-use labkit_class_client::student_of;
+use labkit_class_client::{student_of, student_outside_class};
 use labkit_course::drills::Drills;
 use labkit_course::syllabus::Syllabus;
 use labkit_course::{Files, load_drills};
@@ -22,7 +22,7 @@ pub struct Study {
     /// Also `None` if they have errors, which `labkit drill` reports.
     pub(crate) drills: Option<Drills>,
     pub(crate) record: Record,
-    /// Says that the record was damaged, or cannot be stored.
+    /// Says that the record or the list of classes is damaged, or that the record cannot be stored.
     pub warning: Option<Text>,
 }
 
@@ -35,7 +35,13 @@ impl Study {
         let syllabus = Syllabus::of(files.as_ref(), &course.course, find_lab);
         // Broken drills must not block the review. `labkit drill` reports their errors.
         let drills = load_drills(files.as_ref()).ok().flatten();
-        let UpdatedRecord { record, warning } = record::update(&key, &student_of(&key, None))?;
+        let (student, class_warning) = match student_of(&key, None) {
+            Ok(student) => (student, None),
+            Err(failure) => (student_outside_class(&key, None), Some(failure.message)),
+        };
+        let UpdatedRecord { record, warning } = record::update(&key, &student)?;
+        // The warning about a repaired record comes only once, so it goes first.
+        let warning = warning.or(class_warning);
         Ok(Study { course, files, syllabus, drills, record, warning })
     }
 
@@ -56,5 +62,5 @@ impl Study {
 
 /// Returns the latest result of each drill and question in the student's record.
 pub fn latest_scores(course: &CourseKey) -> Result<BestScores, Failure> {
-    Ok(record::update(course, &student_of(course, None))?.record.latest_scores())
+    Ok(record::update(course, &student_of(course, None)?)?.record.latest_scores())
 }

@@ -97,7 +97,7 @@ fn print_privacy_notice(screen: &Screen, url: &str) {
 
 /// Makes a student the one who works in the course on this computer. Labs with another student's work are stopped.
 fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
-    if memberships::find(&class.course).is_some_and(|earlier| earlier.id != class.id) {
+    if memberships::find(&class.course)?.is_some_and(|earlier| earlier.id != class.id) {
         send_rest(screen, &class.course);
     }
     remember(class)?;

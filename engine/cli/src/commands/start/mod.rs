@@ -144,7 +144,8 @@ fn plan_start(
     found: &SelectedLab,
     continues: Continues,
 ) -> Result<StartPlan, Failure> {
-    if let Some(class) = memberships::find(&found.owner().course)
+    let membership = memberships::find(&found.owner().course)?;
+    if let Some(class) = &membership
         && student::given(arguments).is_some_and(|given| !is_same_id(&given, &class.id))
     {
         screen.warn(text!(
@@ -153,7 +154,9 @@ fn plan_start(
         ));
     }
     let saved = open_saved_work(screen, arguments, found, continues)?;
-    catch_up(screen, &found.owner(), &saved);
+    if let Some(membership) = &membership {
+        catch_up(screen, membership, found.owner().mode, &saved);
+    }
     StartPlan::of(screen, arguments, found, saved, continues)
 }
 
@@ -164,7 +167,7 @@ fn open_saved_work(
     continues: Continues,
 ) -> Result<SavedWork, Failure> {
     let owner = found.owner();
-    let student = student_of(&owner.course, student::given(arguments));
+    let student = student_of(&owner.course, student::given(arguments))?;
     owner.open(screen, &State::open()?, &found.folder, &student, continues)
 }
 

@@ -124,7 +124,7 @@ impl StartPlan {
         let mut live =
             LiveOptions::new(lab, self.student.clone().filter(|id| !id.is_empty()), screen.language);
         live.pace = self.pace.into();
-        live.is_in_class = labkit_class_client::memberships::find(&course).is_some();
+        live.is_in_class = labkit_class_client::memberships::find(&course)?.is_some();
         // The secret has a file of its own, so that the files with the work contain none.
         let computer = Computer { id: self.loaded.computer, secret: None, lab_argument };
         live.open_work(self.loaded.work, computer, real_time::date());

@@ -101,6 +101,28 @@ fn start(home: &Home) -> Value {
 }
 
 #[test]
+fn a_damaged_list_of_classes_is_reported() {
+    let (instructor, laptop) = (course(), Home::new());
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    join(&laptop, &server, "Kim");
+    start(&laptop);
+    laptop.write(&format!("{DATA}/classes.json"), "[{");
+
+    let damaged = ["classes.json is damaged"];
+    wait_for("the warning", || laptop.run(&["status"]).err.contains(damaged[0]));
+    laptop.run(&["stop"]).exits_with(0).err_has(&damaged);
+    laptop.run(&["start", "note", "--course", "small"]).exits_with(2).err_has(&damaged);
+    laptop.run_in("small", &[]).exits_with(0).err_has(&damaged);
+}
+
+#[test]
+fn work_that_cannot_be_listed_is_not_taken_for_no_work() {
+    let home = course();
+    home.write(&format!("{DATA}/journals"), "not a folder");
+    home.run(&["submit", "--all"]).exits_with(2).err_has(&["cannot read", "journals"]);
+}
+
+#[test]
 fn work_follows_a_student_through_an_outage_two_computers_and_an_exam() {
     let (instructor, laptop, desktop) = (course(), Home::new(), Home::new());
     let server = Server::start(&instructor, "127.0.0.1:0");

@@ -146,16 +146,14 @@ impl ServerLink {
     /// Sends one report, and returns the time until the next. The student may join or leave a class while the lab
     /// runs.
     fn report(&mut self) -> Duration {
-        let class = memberships::find(&self.owner.course)
-            .filter(|class| claims::try_claim(class, &self.saved).unwrap_or(false));
-        let outcome = class.as_ref().map(|class| self.exchange(class));
+        let outcome = self.membership().transpose().map(|membership| self.exchange(&membership?));
         self.connection = match &outcome {
             None => Connection::None,
             Some(Ok(_)) => Connection::Online,
             Some(Err(_)) => Connection::Offline,
         };
         let mut pending = self.inbox.pending();
-        if class.is_some() || pending.lasting_warning.is_some() {
+        if outcome.is_some() || pending.lasting_warning.is_some() {
             self.inbox.arrived.notify_one();
         }
         pending.lasting_warning = outcome.and_then(|outcome| match outcome {
@@ -168,6 +166,12 @@ impl ServerLink {
             (1..=CLOSING_SECONDS).contains(&deadline.seconds_left) && received.elapsed() < DEADLINE_AGE_MAX
         });
         if is_closing { INTERVAL_AT_CLOSING } else { INTERVAL }
+    }
+
+    /// Returns the membership under which this lab's work is sent, if there is one.
+    fn membership(&self) -> Result<Option<Membership>, Failure> {
+        let Some(membership) = memberships::find(&self.owner.course)? else { return Ok(None) };
+        Ok(claims::try_claim(&membership, &self.saved)?.then_some(membership))
     }
 
     /// Fetches the state of the class, and sends the work. After an outage, also sends that of the other labs.

@@ -28,7 +28,7 @@ use labkit_work::{EndReason, JournalHeader, Work, WorkError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::files::{create_private_folder, write_durably};
+use crate::files::{cannot_read, create_private_folder, write_durably};
 use crate::lab_state::LabState;
 use crate::real_time;
 use crate::state::State;
@@ -67,7 +67,16 @@ impl SavedWork {
         }
     }
 
-    /// Returns the folders of all labs.
+    /// Like [`SavedWork::all`], but fails if the folders cannot be listed. Handing in must not mistake that for no work.
+    pub fn try_all(state: &State) -> Result<Vec<SavedWork>, Failure> {
+        let journals = state.journals();
+        match fs::read_dir(&journals) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(cannot_read(&journals, &error)),
+            _ => Ok(SavedWork::all(state)),
+        }
+    }
+
+    /// Returns the folders of all labs, or none if they cannot be listed.
     pub fn all(state: &State) -> Vec<SavedWork> {
         let names = names_in(&state.journals()).into_iter().filter(|name| !name.ends_with(shared::SUFFIX));
         names.map(|name| SavedWork::at(state, &name)).collect()
