@@ -120,7 +120,7 @@ pub fn update(course: &CourseKey, student: &Student) -> Result<UpdatedRecord, Fa
     });
     let mut record = record_of_work(&all, &owner, student);
     if record == Record::default() && scores.is_empty() && find_folder(&state, course).is_none() {
-        return Ok(UpdatedRecord { record, warning: None });
+        return Ok(UpdatedRecord { record, warning: damaged_course_warning(&state.records()) });
     }
     let damaged_copy = with_folder(&state, course, |folder| {
         let file = RecordFile::in_folder(folder);
@@ -132,7 +132,7 @@ pub fn update(course: &CourseKey, student: &Student) -> Result<UpdatedRecord, Fa
         Ok(copy)
     });
     let warning = match damaged_copy {
-        Ok(None) => None,
+        Ok(None) => damaged_course_warning(&state.records()),
         Ok(Some(copy)) => Some(text!(
             "a part of your record for reviews was damaged, and is left out. Your work is not affected. The damaged file is kept as {file}",
             file = copy.display().to_string()
@@ -187,7 +187,7 @@ struct CourseFolder {
 }
 
 impl CourseFolder {
-    /// Returns `None` if the folder names no course. It then belongs to none.
+    /// Returns `None` if the folder names no course. It then belongs to none, and [`update`] warns of it.
     fn read(path: PathBuf) -> Option<CourseFolder> {
         let json = fs::read(path.join(COURSE_FILE)).ok()?;
         Some(CourseFolder { course: serde_json::from_slice(&json).ok()?, path })
@@ -225,6 +225,16 @@ fn with_folder<T>(
     let mut folder = find_folder(state, course).unwrap_or_else(|| CourseFolder::unused(&root));
     folder.remember(course).map_err(|error| cannot_write(&folder.path, &error))?;
     action(&folder.path).map_err(|error| cannot_write(&folder.path.join(RECORD_FILE), &error))
+}
+
+/// Warns of a `course.json` that cannot be read. The record next to it is left out until the file is repaired.
+fn damaged_course_warning(root: &Path) -> Option<Text> {
+    // `with_folder` reports a root that cannot be used.
+    let mut folders = fs::read_dir(root).ok()?.flatten().map(|entry| entry.path());
+    let damaged = folders
+        .find(|folder| folder.join(COURSE_FILE).exists() && CourseFolder::read(folder.clone()).is_none())?;
+    let file = damaged.join(COURSE_FILE);
+    Some(text!("{file} is damaged", file = file.display()))
 }
 
 fn find_folder(state: &State, course: &CourseKey) -> Option<CourseFolder> {

@@ -116,6 +116,13 @@ fn a_damaged_list_of_classes_is_reported() {
 }
 
 #[test]
+fn the_overview_opens_and_warns_if_the_course_of_a_record_is_damaged() {
+    let home = course();
+    home.write(&format!("{DATA}/records/1/course.json"), "{");
+    home.run(&[]).exits_with(0).err_has(&["course.json is damaged"]);
+}
+
+#[test]
 fn work_that_cannot_be_listed_is_not_taken_for_no_work() {
     let home = course();
     home.write(&format!("{DATA}/journals"), "not a folder");
