@@ -252,6 +252,21 @@ fn a_separate_file_counts_until_the_work_in_the_class_is_better() {
 }
 
 #[test]
+fn a_damaged_time_of_upload_or_list_of_members_is_reported() {
+    let home = class();
+    Student::new("keys").put("b", 1, LATE).send(&home, "1001");
+    check(&home, GRADE_CLASS, "0.5");
+    home.write("uploads/1001/keys.labkit.json", Student::new("keys").put("a", 9, ON_TIME).export());
+    check(&home, &grade_uploads("uploads"), "9");
+    check(&home, GRADE_CLASS, "9");
+    for file in [".uploads/1001.json", "reports/.members"] {
+        let damaged = home.write(&format!("out/keys/{file}"), "{");
+        assert_ne!(run(&home, GRADE_CLASS).err_has(&[file]).code, Some(0));
+        fs::remove_file(damaged).unwrap();
+    }
+}
+
+#[test]
 fn written_answers_and_their_marks_survive_the_choice() {
     let home = class();
     let mut student = Student::new("essay");

@@ -21,7 +21,7 @@ pub fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
     }
 }
 
-/// Returns `None` if the file is missing or has another format.
+/// Returns `None` if the file is missing or has another format. Only for results, which grading produces again.
 pub(crate) fn read_if_valid<T: DeserializeOwned>(path: &Path) -> Option<T> {
     read_json(path).ok().flatten()
 }

@@ -16,7 +16,7 @@ use crate::class::StudentSubmission;
 use crate::gradebook::GradedLab;
 use crate::result_paths::folder_name;
 use crate::rules::Rules;
-use crate::stored::read_if_valid;
+use crate::stored::{read_if_valid, read_json};
 use crate::terms::Terms;
 
 /// The file that says which member of a class had each ID in the last run.
@@ -51,7 +51,7 @@ impl Results {
     pub fn forget_reassigned_ids(&self, roster: &Roster) -> io::Result<()> {
         let path = self.folder().join(MEMBER_KEYS);
         let keys = &roster.member_keys;
-        let before: BTreeMap<String, String> = read_if_valid(&path).unwrap_or_default();
+        let before: BTreeMap<String, String> = read_json(&path)?.unwrap_or_default();
         if keys.is_empty() || before == *keys {
             return Ok(());
         }

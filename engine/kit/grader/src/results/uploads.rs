@@ -12,7 +12,7 @@ use crate::acceptance;
 use crate::class::{SeparateUpload, StudentSubmission};
 use crate::result_paths::file_name;
 use crate::rules::Rules;
-use crate::stored::read_if_valid;
+use crate::stored::{read_if_valid, read_json};
 use crate::terms::Terms;
 
 /// The folder beside `reports/`.
@@ -27,7 +27,8 @@ impl Results {
         if !copy.is_file() {
             return Ok(());
         }
-        let source: Source = read_if_valid(&self.upload_path(student, "json")).unwrap_or_default();
+        // The source has the time of the submission, on which a penalty depends.
+        let source: Source = read_json(&self.upload_path(student, "json"))?.unwrap_or_default();
         let share = rules.share_of_upload(&self.made_with.lab, student, &source);
         let accepted = acceptance::read(&acceptance::path_in_results(self.folder(), student))?;
         let mut content = fs::read(&copy)?;
