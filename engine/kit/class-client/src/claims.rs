@@ -39,7 +39,8 @@ pub fn try_claim(membership: &Membership, saved: &SavedWork) -> Result<bool, Fai
 /// Returns a warning for the work that is not sent, although it may be the member's.
 pub fn work_kept_apart(membership: &Membership) -> Result<Vec<Text>, Failure> {
     let student = membership.student();
-    let mut warnings = Vec::new();
+    let all = SavedWork::try_all(&State::open()?)?;
+    let mut warnings: Vec<Text> = all.iter().filter_map(SavedWork::damaged_owner_warning).collect();
     for LabFolders { folders, .. } in folders_by_lab(&membership.course)? {
         warnings.extend(student.advice(&folders, student.select(&folders, Continues::Any)));
     }

@@ -123,6 +123,15 @@ fn the_overview_opens_and_warns_if_the_course_of_a_record_is_damaged() {
 }
 
 #[test]
+fn a_member_is_warned_of_work_whose_course_is_damaged() {
+    let (instructor, laptop) = (course(), Home::new());
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    join(&laptop, &server, "Kim");
+    laptop.write(&format!("{DATA}/journals/note/owner.json"), "{");
+    laptop.run(&["join"]).exits_with(0).err_has(&["owner.json is damaged"]);
+}
+
+#[test]
 fn work_that_cannot_be_listed_is_not_taken_for_no_work() {
     let home = course();
     home.write(&format!("{DATA}/journals"), "not a folder");

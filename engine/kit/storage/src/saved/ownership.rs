@@ -5,7 +5,7 @@
 
 use labkit_course::{LabFolder, Mode};
 use labkit_screen::{Failure, Screen};
-use labkit_text::text;
+use labkit_text::{Text, text};
 
 use super::student::{Continues, Student};
 use super::{Loaded, SavedWork, copies, shared};
@@ -98,6 +98,12 @@ fn report_and_repair(screen: &Screen, saved: &SavedWork, loaded: &Loaded) {
 impl SavedWork {
     fn owner(&self) -> Option<Owner<KnownCourse>> {
         self.load_value(OWNER)
+    }
+
+    /// Warns if the folder's course cannot be read. Its work is then sent to no class until the lab is started again.
+    pub fn damaged_owner_warning(&self) -> Option<Text> {
+        let file = self.file(OWNER);
+        (file.exists() && self.owner().is_none()).then(|| text!("{file} is damaged", file = file.display()))
     }
 }
 
