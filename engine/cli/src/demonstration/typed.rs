@@ -57,6 +57,7 @@ fn steps(lab: &LabState) -> Vec<TimedStep> {
 ///
 /// In a pipe, two commands run at once. The one that reads has the effect, and ends last.
 pub(super) fn read(file: &Path) -> Vec<Typed> {
+    // The notes only improve the wording of a draft. The steps themselves are in the work.
     let lines = fs::read_to_string(file).unwrap_or_default();
     let typed = lines.lines().rev().filter_map(|line| serde_json::from_str::<Typed>(line).ok());
     typed

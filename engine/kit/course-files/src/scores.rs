@@ -9,7 +9,8 @@ use labkit_storage::{CourseKey, State};
 
 use crate::embedded::course_files;
 
-/// Returns the best scores in a running lab and in the labs that its course lists.
+/// Returns the best scores in a running lab and in the labs that its course lists. They are only displayed, so
+/// there are none if the record cannot be read.
 pub fn scores_of_running(status: &Status) -> Option<Scores> {
     let state = State::open().ok()?;
     let key = CourseKey::new(status.host.course_id.clone(), status.host.course.clone(), None);

@@ -119,7 +119,6 @@ impl GradedRun {
             hidden: &BTreeSet::new(),
         };
         let mut excerpt = Extractor::read_run(sources, &report, &task_setups);
-        excerpt.hidden_task = None;
         if options.trusted {
             excerpt.hidden_task = lab.lab.tasks.iter().position(|task| task.id == YOUR_TURN);
             excerpt.writes = Writes::of(sources.trace, requests);

@@ -46,7 +46,8 @@ type LegacyRecord = BTreeMap<String, BestScores>;
 /// Returns the best scores of a course.
 pub fn best_scores(state: &State, course: &CourseKey) -> Result<BestScores, Failure> {
     let files = RecordFiles::of(state)?;
-    // If the record cannot be written, it may still be readable.
+    // If the record cannot be written, it may still be readable. If not, the overview must open all the same: the
+    // saved work has the points too, and recording the next score reports the error.
     let scores = files.change(course, |_| {}).unwrap_or_else(|_| {
         let mut record: Record = read(&files.points).unwrap_or_default();
         record.course(course, &files.legacy()).labs.clone()
@@ -69,7 +70,8 @@ pub fn try_record(course: &CourseKey, lab: &str, reached: BestScore) -> Result<(
     changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
 }
 
-/// Returns the ID that the student has entered last in a course.
+/// Returns the ID that the student has entered last in a course. It is only a default, and the saved work has
+/// the ID too, so a record that cannot be read counts as empty.
 pub fn remembered_student(course: &CourseKey) -> Option<String> {
     let mut record: Record = read(&State::open().ok()?.points_file()).ok()?;
     record.course(course, &LegacyRecord::new()).student.take()

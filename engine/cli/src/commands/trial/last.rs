@@ -47,6 +47,7 @@ impl Client for LastTrials {
         let Request::Trial(request) = request else {
             return Err(Failure::bug(format!("the last trials cannot answer {request:?}")));
         };
+        // The file is a cache: running the trials again restores it.
         let stored = std::fs::read(file()?).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
         let runs: Vec<FailedRun> = stored.unwrap_or_default();
         let ids = runs.iter().map(|run| run.view.id.as_str()).collect::<Vec<_>>().join(", ");

@@ -442,7 +442,7 @@ fn no_newer_time() -> Text {
     )
 }
 
-/// Reads the picture of a student's run from the folder of a lab.
+/// Reads the picture of a student's run from the folder of a lab. A report is complete without it.
 pub(crate) fn read_picture(folder: &Path, student: &str) -> Option<String> {
     fs::read_to_string(picture_path(folder, student)).ok()
 }

@@ -135,6 +135,9 @@ impl SavedWork {
     }
 
     /// Reads a small value that is stored for the lab across restarts.
+    ///
+    /// A damaged value counts as missing, so that it cannot lock the student out of the work. The next start stores a new
+    /// one, and a lost claim falls back on the student's ID in the work itself.
     pub fn load_value<T: DeserializeOwned>(&self, name: &str) -> Option<T> {
         serde_json::from_slice(&fs::read(self.file(name)).ok()?).ok()
     }
