@@ -5,6 +5,7 @@
 //! `metadata`, `pod` and `message_fields` read the JSON of objects and messages for the pictures.
 
 pub mod application;
+mod class_json;
 pub mod clients;
 pub mod copies;
 pub mod exam_attempt;

@@ -7,7 +7,7 @@ use labkit_work::{
     Cause, Changes, Cursor, EndReason, HomeFiles, Journal, JournalHeader, Version, Work, WorkError,
 };
 
-use super::LiveOptions;
+use super::options::LiveOptions;
 use crate::home;
 use crate::programs::starter_files;
 use crate::restart::grading_digest;

@@ -12,7 +12,6 @@ use super::source::Source;
 use super::types::{CheckReport, ClusterReport, GapReport, Report, TaskReport, Verdict};
 use super::work::Work;
 use crate::copies::{self, Evidence, Finding};
-use crate::groups::{CheckGroups, DifferenceGroup};
 use crate::markdown_text::{code, escaped};
 use crate::report::Divergence;
 
@@ -357,43 +356,7 @@ impl Outcome {
     }
 }
 
-/// The JSON of a class: the stored report, followed by everything that is computed from it.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct AnalyzedClass {
-    #[serde(flatten)]
-    report: Value,
-    made_with: Release,
-    statistics: Vec<CheckStatistics>,
-    copies: Vec<Finding>,
-    findings: Vec<CheckGroups>,
-    differences: Vec<DifferenceGroup>,
-}
-
 impl ClassReport {
-    /// Formats the results of the class as JSON.
-    pub fn to_json(&self) -> String {
-        let mut json = serde_json::to_value(self).expect("a report is plain data");
-        for (index, graded) in self.submissions.iter().enumerate() {
-            let row = &mut json["submissions"][index];
-            // JavaScript and jq round integers above 2^53.
-            row["seedText"] = graded.seed.to_string().into();
-            if graded.outcome.is_pending() {
-                row["isPending"] = true.into();
-            }
-        }
-        let analyzed = AnalyzedClass {
-            report: json,
-            made_with: Release::current(),
-            statistics: self.statistics(),
-            copies: self.copies(),
-            findings: self.findings(),
-            differences: self.differences(),
-        };
-        let json = serde_json::to_value(analyzed).expect("a report is plain data");
-        format!("{json:#}\n")
-    }
-
     /// Statistics of each check, in the order of the lab.
     pub fn statistics(&self) -> Vec<CheckStatistics> {
         CheckStatistics::of(self.submissions.iter())
