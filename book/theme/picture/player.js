@@ -3,7 +3,7 @@
 
 import { t } from "../book/messages.js";
 import { element, icon } from "../book/page.js";
-import { faultsOf, linkFault, rosterOf, sceneAt, startOfLastAction } from "./frames.js";
+import { faultsOf, linkFault, podsByNode, rosterOf, sceneAt, startOfLastAction } from "./frames.js";
 import { describePart } from "./inspector.js";
 import { layOut } from "./layout.js";
 import { narrateFrame, narratePresent, narrateStart } from "./narration.js";
@@ -330,13 +330,21 @@ export class Player {
     const before = this.#layout;
     const summary = (/** @type {typeof before} */ { boxes, width, height, scale }) =>
       JSON.stringify([[...boxes], width, height, scale]);
-    if (this.#view.clientWidth > 0) this.#layout = layOut(this.#roster, this.#room());
+    if (this.#view.clientWidth > 0) this.#layout = layOut(this.#shownRoster(), this.#room());
     return summary(before) !== summary(this.#layout);
+  }
+
+  /** A replay always has a box for unscheduled pods. The present and the home page have one only while a pod waits. */
+  #shownRoster(scene = sceneAt(this.#picture, this.#position)) {
+    const isReplay = !this.#isPresent && !this.#root.closest("[data-autoplay]");
+    if (isReplay || podsByNode(scene).has("")) return this.#roster;
+    return { ...this.#roster, pods: Object.assign(Object.create(null), this.#roster.pods, { "": 0 }) };
   }
 
   #draw() {
     const { frames } = this.#picture;
     const scene = sceneAt(this.#picture, this.#position);
+    if (this.#shownRoster(scene).pods[""] !== this.#layout.roster.pods[""]) this.#layOut();
     const frame = this.#isPresent ? undefined : frames[this.#position - 1];
     const number = frames.slice(0, this.#position).filter((frame) => frame.from).length;
     this.#stage.draw(this.#layout, scene, frame, number);
