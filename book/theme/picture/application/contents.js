@@ -11,6 +11,8 @@ const ROLES = { init: t("init container"), sidecar: t("sidecar"), main: "" };
 /** A longer status, or a longer name and path of a mount, need two lines. */
 export const STATUS_LETTERS_MAX = 11;
 const MOUNT_LETTERS_MAX = 22;
+/** A wide card has room for more letters. In pixels. */
+const MOUNT = { padding: 34, letter: 6.5 };
 
 /** Whether at least half of the workloads have several containers. @param {ApplicationGraph} graph */
 export function isAboutContainers({ cards }) {
@@ -19,12 +21,12 @@ export function isAboutContainers({ cards }) {
   return shared.length > 0 && 2 * shared.length >= workloads.length;
 }
 
-/** A single container without volumes or restarts says no more than its pod. @type {(card: Card) => Line[]} */
-export function contentLines({ contents }) {
+/** A single container without volumes or restarts says no more than its pod. @type {(card: Card, width: number) => Line[]} */
+export function contentLines({ contents }, width) {
   if (!contents) return [];
   const { containers, volumes } = contents;
   if (containers.length === 1 && volumes.length === 0 && containers[0].restarts === 0) return [];
-  return [...containers.flatMap(containerLines), ...volumes.flatMap(volumeLines)];
+  return [...containers.flatMap(containerLines), ...volumes.flatMap((volume) => volumeLines(volume, width))];
 }
 
 /** @type {(container: CardContainer) => Line[]} */
@@ -39,12 +41,13 @@ function containerLines({ name, role, status, restarts }) {
   return lines;
 }
 
-/** @type {(volume: CardVolume) => Line[]} */
-function volumeLines({ name, source, mounts }) {
+/** @type {(volume: CardVolume, width: number) => Line[]} */
+function volumeLines({ name, source, mounts }, width) {
+  const lettersMax = Math.max(MOUNT_LETTERS_MAX, (width - MOUNT.padding) / MOUNT.letter);
   /** @type {Line[]} */
   const lines = [{ style: "volume", text: name, value: source === "persistentVolumeClaim" ? "PVC" : source }];
   for (const { container, path } of mounts) {
-    const fits = container.length + path.length <= MOUNT_LETTERS_MAX;
+    const fits = container.length + path.length <= lettersMax;
     if (fits) lines.push({ style: "mount", text: container, value: path });
     else lines.push({ style: "mount", text: container }, { style: "mount", text: "", value: path });
   }

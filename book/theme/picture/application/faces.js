@@ -33,15 +33,18 @@ const LISTED_MAX = 8;
 const DOTS_MAX = 6;
 const PROBLEMS_MAX = 2;
 
-/** @type {(card: Card, graph: ApplicationGraph, detail: Detail) => Face} */
-export function faceOf(card, { relations }, detail) {
+/** The API server adds these labels to a Job. They are wider than a card, and say no more than its name. */
+const JOB_LABEL = /^(batch\.kubernetes\.io\/)?(controller-uid|job-name)=/;
+
+/** @type {(card: Card, graph: ApplicationGraph, detail: Detail, width: number) => Face} */
+export function faceOf(card, { relations }, detail, width) {
   const kind = card.kind === "PersistentVolumeClaim" ? "PVC" : card.kind;
   if (card.isMissing) {
     return { kind, summary: kind === "Pod" ? t("no match") : t("missing"), tone: "bad", dots: [], lines: [] };
   }
   const problems = problemLines(relations.filter(({ from }) => from === card.id));
   const fields = fieldLines(card, detail);
-  const contents = includes(detail, "containers") ? contentLines(card) : [];
+  const contents = includes(detail, "containers") ? contentLines(card, width) : [];
   if (kind === "Pod") {
     const status = card.pods[0]?.status ?? "";
     const tone = toneOf(status);
@@ -72,7 +75,8 @@ function longStatusLines(status, contents) {
 /** @type {(card: Card, detail: Detail) => Line[]} */
 function fieldLines({ fields }, detail) {
   const main = fields.selector ?? fields.host ?? fields.externalName ?? fields.schedule;
-  const further = fields.labels ?? fields.keys ?? fields.storage;
+  const labels = fields.labels?.split(",").filter((label) => !JOB_LABEL.test(label));
+  const further = labels?.join(",") ?? fields.keys ?? fields.storage;
   const text = detail === "fields" ? (main ?? further) : main;
   return text ? [{ style: "field", text }] : [];
 }

@@ -136,7 +136,7 @@ function arrange(graph, sections, grid, detail) {
     let y = top;
     for (const [index, card] of cell.entries()) {
       if (index > 0) y += isLinked(cell[index - 1], card) ? ARROW_GAP : STACK_GAP;
-      const face = faceOf(card, graph, detail);
+      const face = faceOf(card, graph, detail, cardWidth);
       const height = HEAD_HEIGHT + (face.lines.length > 0 ? face.lines.length * LINE_HEIGHT + LINES_PADDING : 0);
       layout.places.set(card.id, { card, face, column, x, y, width: cardWidth, height, channel: top - ROW_GAP / 2 });
       y += height;
