@@ -334,10 +334,9 @@ export class Player {
     return summary(before) !== summary(this.#layout);
   }
 
-  /** A replay always has a box for unscheduled pods. The present and the home page have one only while a pod waits. */
+  /** The present has a box for unscheduled pods only while a pod waits. A replay keeps it, so that its nodes do not move. */
   #shownRoster(scene = sceneAt(this.#picture, this.#position)) {
-    const isReplay = !this.#isPresent && !this.#root.closest("[data-autoplay]");
-    if (isReplay || podsByNode(scene).has("")) return this.#roster;
+    if (!this.#isPresent || podsByNode(scene).has("")) return this.#roster;
     return { ...this.#roster, pods: Object.assign(Object.create(null), this.#roster.pods, { "": 0 }) };
   }
 
