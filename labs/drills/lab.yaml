@@ -129,6 +129,7 @@ tasks:
         points: 5
         # The failure of `reach` would give the cause away. This one shows only what the customer sees.
         exec: {in: deployment/customer, command: "curl -sS -m 5 http://frontend.shop", output: {contains: Welcome to the shop}}
+        says: [{en: The customer does not get the shop's welcome page., ko: 고객이 쇼핑몰의 첫 화면을 받지 못합니다.}]
         hint:
           en: Send the customer's request, and read the error. Which step did not happen, and which component is responsible for it?
           ko: 고객의 요청을 직접 보내고 오류를 읽어 보세요. 어느 단계가 일어나지 않았고, 그 단계는 어느 컴포넌트가 맡고 있나요?
