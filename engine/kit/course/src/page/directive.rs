@@ -26,7 +26,7 @@ pub enum Directive<'a> {
     Notes,
     /// Applies to its whole section, including the heading.
     Solution,
-    /// Applies to the rest of its section.
+    /// Applies to the rest of its section, up to the next task. That text explains the answers.
     Afterwards,
     /// Applies to the rest of its section, which a student looks up on request.
     Runbook,
@@ -129,9 +129,9 @@ impl<'a> Directive<'a> {
             (Self::Fold, Terminal { commands: false }) => Shown::Directive,
             (Self::Fold | Self::Hints(_) | Self::Figure { .. } | Self::Timeline, Exam) => Shown::Nothing,
             (Self::Fold | Self::Hints(_) | Self::Figure { .. } | Self::Timeline, _) => Shown::All,
-            (Self::Objectives | Self::Task(_) | Self::Afterwards | Self::Runbook | Self::Question(_), _) => {
-                Shown::All
-            }
+            (Self::Afterwards, Exam) => Shown::Nothing,
+            (Self::Afterwards, _) => Shown::All,
+            (Self::Objectives | Self::Task(_) | Self::Runbook | Self::Question(_), _) => Shown::All,
             // An exam is read in both hosts, so the host leaves the paragraph out.
             (Self::Only(_), _) => Shown::All,
             (

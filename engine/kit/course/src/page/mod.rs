@@ -101,7 +101,10 @@ impl<'a> Page<'a> {
         let directives: Vec<&Block<'a>> =
             self.blocks.iter().filter(|block| block.directive().is_some()).collect();
         let mut kept: Vec<Block<'a>> = Vec::new();
-        for block in &self.blocks {
+        for (index, block) in self.blocks.iter().enumerate() {
+            if reader == Reader::Exam && is_heading_of_answers(block, &self.blocks[index + 1..]) {
+                continue;
+            }
             let enclosing = directives.iter().filter(|directive| directive.scope.contains(&block.start));
             let shown = enclosing.filter_map(|outer| Some(outer.directive()?.shown_to(reader))).min();
             if let Some(visible) = block.visible_part(shown.unwrap_or(Shown::All)) {
@@ -121,6 +124,13 @@ impl<'a> Page<'a> {
     pub fn markdown_for(&self, reader: Reader) -> String {
         self.blocks_for(reader).iter().map(|block| &*block.source).collect()
     }
+}
+
+/// Whether a block is a heading right above `{{afterwards}}`, other than the title. It may give the answer away.
+fn is_heading_of_answers(block: &Block<'_>, later: &[Block<'_>]) -> bool {
+    let next = later.iter().find(|next| next.kind != Kind::Blank);
+    matches!(block.kind, Kind::Heading { level: 2.., .. })
+        && next.and_then(Block::directive) == Some(Directive::Afterwards)
 }
 
 /// Removes the sections after the last task, which usually explain the answers.

@@ -312,7 +312,14 @@ fn extend_scope(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
             if directive == Directive::Solution {
                 block.scope.start = start;
             }
-            after.iter().take_while(|block| level(block).is_none_or(|level| level > section)).count()
+            let rest_of_section =
+                after.iter().take_while(|block| level(block).is_none_or(|level| level > section));
+            if directive == Directive::Afterwards {
+                // An exam omits the scope, and must not lose a task with it.
+                rest_of_section.take_while(|block| block.task().is_none()).count()
+            } else {
+                rest_of_section.count()
+            }
         }
         Some(Directive::Fold) => folded_length(after)?,
         Some(Directive::Quiz) => mark_quotation(after, "quiz")?,

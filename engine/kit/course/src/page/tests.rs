@@ -127,6 +127,21 @@ fn an_exam_ends_with_its_last_task_and_shows_no_run() {
 }
 
 #[test]
+fn an_exam_omits_the_answers_inside_a_task_with_their_heading() {
+    let page = "{{task a}}\nDo a.\n### Why\n{{afterwards}}\nsecret\n### More\nDo more.\n";
+    check(Reader::Exam, page, "{{task a}}\nDo a.\n\n### More\nDo more.\n");
+    for reader in [Reader::StudentBook, Reader::Handout, TERMINAL] {
+        check(reader, page, page);
+    }
+}
+
+#[test]
+fn the_next_task_ends_the_answers() {
+    let page = "{{task a}}\n{{afterwards}}\nsecret\n{{task b}}\nDo b.\n";
+    check(Reader::Exam, page, "{{task a}}\n\n{{task b}}\nDo b.\n");
+}
+
+#[test]
 fn any_text_is_covered_by_its_blocks() {
     let pieces = "\n|\n|\r\n|\r|    |\t|- |1. |> |# |```|~~~|---|<p>|<!--|: |가|[|![|](a)|]: b|[^c]: |`|\\|{{quiz}}|{{fold}}|{{solution}}";
     let pieces: Vec<&str> = pieces.split('|').chain(["|", "|a|b|\n|-|-|\n"]).collect();
