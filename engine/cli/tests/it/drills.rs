@@ -70,6 +70,19 @@ fn a_drill_is_packed_as_an_exam() {
 }
 
 #[test]
+fn a_course_without_drills_has_no_drill_to_pack() {
+    let home = Home::new();
+    home.write(
+        "course.yaml",
+        format!("{HEAD}kind: Course\ntitle: A\nsessions: [{{id: a, title: A, labs: [door]}}]\n"),
+    );
+    home.write_lab("door", LAB);
+    home.run(&["pack", "drill-42", "--exam"])
+        .exits_with(2)
+        .err_has(&["there is no lab drill-42 in this course"]);
+}
+
+#[test]
 fn a_drill_is_drawn_by_topic_and_level() {
     let home = course();
     assert_eq!(home.json(&["drill", "--topic", "Gate", "--explain"])["causes"], json!(["locked"]));

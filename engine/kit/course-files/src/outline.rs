@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_course::drills::{self, Drills};
+use labkit_course::drills::Drills;
 use labkit_course::{
-    BUILT_IN_PREFIX, Course, CourseSession, LabEntry, LabFolder, LabOutline, LoadedCourse, load_course,
-    load_course_file, load_drills, load_lab, load_lab_names, load_outline,
+    BUILT_IN_PREFIX, Course, CourseSession, LabEntry, LabFolder, LabOutline, LoadedCourse, drill_files,
+    load_course, load_course_file, load_drills, load_lab, load_lab_names, load_outline,
 };
 use labkit_notation::document::did_you_mean;
 use labkit_screen::{Failure, Screen};
@@ -60,13 +60,16 @@ impl OpenCourse {
         Ok(&self.loaded.labs[&self.outline.lab(wanted)?.path])
     }
 
-    /// Adds the drills among these names, as a further session.
+    /// Adds the drills among these names, as a further session. A name that the course cannot draw stays unknown.
     pub fn with_drills(mut self, names: &[String]) -> Result<OpenCourse, Failure> {
         let mut labs = Vec::new();
-        for name in names.iter().filter(|name| drills::number_of(name).is_some()) {
-            if self.lab(name).is_err() && !labs.contains(&LabEntry::new(name)) {
-                let lab = load_lab(course_files(self.outline.folder.as_deref()).as_ref(), name)
-                    .map_err(Failure::diagnostics)?;
+        let files = course_files(self.outline.folder.as_deref());
+        for name in names {
+            if self.lab(name).is_ok() || labs.contains(&LabEntry::new(name)) {
+                continue;
+            }
+            if let Some(drill) = drill_files(files.as_ref(), name).map_err(Failure::diagnostics)? {
+                let lab = load_lab(&drill, name).map_err(Failure::diagnostics)?;
                 self.loaded.labs.insert(name.clone(), lab);
                 labs.push(LabEntry::new(name));
             }
