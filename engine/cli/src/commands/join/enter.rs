@@ -86,7 +86,7 @@ fn trusted_certificates(
 /// Tells the student what the class server will receive.
 fn print_privacy_notice(screen: &Screen, url: &str) {
     let notice = text!(
-        "labkit will send the following to {url}: your name, the lab that you have open, and your work in the labs of this course, including earlier work. Work consists of your requests to their clusters, your answers, the hints that you used, and the files and commands of their workstations. Your instructor can see all of it. To stop, run labkit join --leave."
+        "labkit will send the following to {url}: your name, the lab that you have open, your results in quizzes, drills and reviews, and your work in the labs of this course, including earlier work. Work consists of your requests to their clusters, your answers, the hints that you used, and the files and commands of their workstations. Your instructor can see all of it. To stop, run labkit join --leave."
     );
     if screen.json {
         screen.print_error(notice);

@@ -148,6 +148,7 @@ fn work_follows_a_student_through_an_outage_two_computers_and_an_exam() {
     laptop.run(&["join", &workshop]).exits_with(2).err_has(&["--name"]);
     laptop.run(&["join", &workshop, "--name", "Kim"]).exits_with(0).out_has(&[
         "will send",
+        "reviews",
         "as Kim",
         "cd small",
     ]);
