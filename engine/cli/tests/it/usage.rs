@@ -184,3 +184,9 @@ fn a_wrong_command_line_shows_the_right_one() {
         &["Examples:", "labkit fault partition \"etcd1 |"],
     );
 }
+
+#[test]
+fn the_help_of_quiz_says_that_the_review_records_predictions() {
+    let help = Home::new().run(&["help", "quiz"]).exits_with(0).out_has(&["recorded", "review"]);
+    assert!(!help.out.contains("not recorded"), "{}", help.out);
+}

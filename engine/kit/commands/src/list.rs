@@ -57,8 +57,8 @@ pub enum LabCommand {
     Answer(answer::AnswerArguments),
     /// Answer a quiz and see the outcome.
     ///
-    /// A quiz asks you to predict what will happen. It earns no points, and your prediction is not recorded. If no
-    /// prediction is given, the quiz is shown.
+    /// A quiz asks you to predict what will happen. It earns no points. Whether you chose the right option is
+    /// recorded for `labkit review`. If no prediction is given, the quiz is shown.
     #[command(after_help = examples(&["labkit quiz", "labkit quiz b", "labkit quiz 2 a"]))]
     Quiz(quiz::QuizArguments),
     /// Read the lab's closing section, which explains what happened.
