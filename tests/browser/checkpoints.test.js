@@ -52,6 +52,14 @@ test("a reload and an undo need no replay, and a damaged checkpoint loses nothin
   await student.restart(() => student.enter("labkit undo"));
   await seesColor("undone");
   assert.equal(await page.evaluate("replays"), 0, "the undo has replayed");
+
+  // Playwright switches the back/forward cache off, so the test sends its events.
+  /** @param {string} type */
+  const transit = (type) =>
+    page.evaluate((type) => dispatchEvent(new PageTransitionEvent(type, { persisted: true })), type);
+  await Promise.all([...page.workers().map((worker) => worker.waitForEvent("close")), transit("pagehide")]);
+  await student.restart(() => transit("pageshow"));
+  await seesColor("returned");
   assert.doesNotMatch(await student.submit(), /color red/);
 
   // On another page, no lab can replace the damaged checkpoint.

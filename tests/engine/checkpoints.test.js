@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { browserStore, WAIT_MS_MAX } from "../../book/theme/engine/checkpoints.js";
 import { checksum } from "../../book/theme/engine/memory-image.js";
 import { instantiate } from "../../book/theme/engine/wasi.js";
 import { Page, Storage } from "./page.js";
@@ -89,6 +90,30 @@ test("a trap removes the stored checkpoint, and no other follows", async () => {
   await assert.rejects(page.idle(1), /panicked/);
   await page.idle(10);
   assert.equal(storage.checkpoint, undefined);
+});
+
+test("a lab starts, and reports a trap, even if the storage never answers", async (context) => {
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  const ignore = () => {
+    setImmediate(() => context.mock.timers.tick(WAIT_MS_MAX));
+    return {};
+  };
+  const indexedDB = { open: context.mock.fn(ignore), deleteDatabase: context.mock.fn(ignore) };
+  Object.assign(globalThis, { indexedDB }, "navigator" in globalThis ? {} : { navigator: {} });
+  context.after(() => Reflect.deleteProperty(globalThis, "indexedDB"));
+
+  const page = await Page.open(Object.assign(worked.copy(), browserStore));
+  assert.ok(page.hasReplayed);
+  assert.equal(await page.run(GET), "x");
+  for (const value of ["y", "z"]) {
+    await page.run(`etcdctl put a ${value}`);
+    await page.idle(15);
+  }
+  page.inbox.push({ graded: null });
+  await assert.rejects(page.idle(1), /panicked/);
+  assert.equal(indexedDB.open.mock.callCount(), 2, "one read and one write");
+  assert.equal(indexedDB.deleteDatabase.mock.callCount(), 1);
+  assert.deepEqual(page.problems, []);
 });
 
 test("undo and redo use checkpoints, and keep tries and files", async () => {

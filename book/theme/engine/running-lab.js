@@ -1,6 +1,7 @@
 // Runs a lab in an instance of the module, and replaces the instance by a checkpoint where that saves a replay. The
 // other half is `engine/kit/workbench/src/page/worker`, which decides when a checkpoint is taken and whether one fits.
 
+import { unlessLate } from "./checkpoints.js";
 import { capture, checksum, restore } from "./memory-image.js";
 import { BYTES_MAX, RecentCheckpoints } from "./recent-checkpoints.js";
 import { instantiate } from "./wasi.js";
@@ -139,7 +140,9 @@ export class RunningLab {
     // The memory of another module is meaningless to this one, so the lab cannot be asked.
     if (!stored || stored.owner !== storage?.owner) return undefined;
     try {
-      const image = new Int32Array(await stored.image.arrayBuffer());
+      const bytes = await unlessLate(stored.image.arrayBuffer());
+      if (!bytes) return undefined;
+      const image = new Int32Array(bytes);
       if (checksum(image) === stored.checksum) return image;
     } catch {
       // The browser has lost the file, or a part of it.

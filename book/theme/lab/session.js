@@ -89,6 +89,7 @@ export class Session {
             onProgress: (bytes) => this.#emit({ type: "connecting", ...bytes }),
           });
     addEventListener("beforeunload", (event) => this.work?.isUnsaved && event.preventDefault());
+    if (this.work && !host.isNative) addEventListener("pagehide", ({ persisted }) => persisted && this.#suspend());
   }
 
   /** Whether the work goes to a class server. */
@@ -244,6 +245,17 @@ export class Session {
     for (const { reject } of this.#requests.values()) reject(new Interrupted());
     this.#requests.clear();
     this.#emit({ type: "interrupted" });
+  }
+
+  /**
+   * Ends the worker while the page is in the back/forward cache. WebKit would freeze it even in the middle of a
+   * transaction, and no other page could then use the stored checkpoint.
+   */
+  #suspend() {
+    if (!this.#connection) return;
+    this.#connection.close();
+    this.#connection = undefined;
+    addEventListener("pageshow", () => this.connect(), { once: true });
   }
 
   /** @param {Halt} halt */
