@@ -6,6 +6,7 @@ use k8s_openapi::api::core::v1::{ConfigMap, Pod};
 use kube::api::{DeleteParams, ListParams, Patch, PatchParams, PostParams, WatchEvent, WatchParams};
 use kube::config::{KubeConfigOptions, Kubeconfig};
 use kube::{Api, Client, Config, ResourceExt};
+use labkit_api::KUBERNETES_RELEASE;
 use labkit_cluster::ClusterSpec;
 use serde_json::json;
 
@@ -24,7 +25,7 @@ fn kube_creates_patches_watches_and_deletes() {
     with_cluster(ClusterSpec::whole(1, 1), |live| async move {
         let client = client(live.served.kubeconfig.as_deref().unwrap()).await;
         let version = client.apiserver_version().await.unwrap();
-        assert_eq!((version.major.as_str(), version.minor.as_str()), ("1", "36"));
+        assert_eq!(format!("{}.{}", version.major, version.minor), KUBERNETES_RELEASE);
 
         let config_maps: Api<ConfigMap> = Api::namespaced(client.clone(), "default");
         let from = config_maps.list(&ListParams::default()).await.unwrap().metadata.resource_version.unwrap();
