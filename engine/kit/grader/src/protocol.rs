@@ -63,7 +63,7 @@ pub enum Target {
 /// Where a submission comes from. The times of receipt in it are trusted only if a class server has written them.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Origin {
-    /// The student has handed in the files.
+    /// The student has submitted the files.
     Upload,
     /// A class server has saved the work in these folders.
     Class(Vec<OsString>),

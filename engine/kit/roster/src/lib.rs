@@ -182,7 +182,7 @@ impl Roster {
         self.columns.contains(&(index, column))
     }
 
-    /// Adds the rows of a file to the students whom they describe. Other rows become new students if `enrolls` is
+    /// Adds the rows of a file to the matching students. Other rows become new students if `enrolls` is
     /// set.
     fn merge(&mut self, file: RosterFile<'_>, enrolls: bool) -> Result<(), Vec<Diagnostic>> {
         let known_before = self.students.len();

@@ -67,7 +67,7 @@ impl LabState {
         Some(LabState { name: dir.file_name()?.to_str()?.to_owned(), dir })
     }
 
-    /// Returns `None` if the lab is not running, or if an earlier release runs it. Each start writes the file anew.
+    /// Returns `None` if the lab is not running, or if an earlier release runs it. Each start rewrites the file.
     pub fn occupant(&self) -> Option<Occupant> {
         serde_json::from_slice(&fs::read(self.occupant_file()).ok()?).ok()
     }

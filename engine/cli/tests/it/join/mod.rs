@@ -102,7 +102,8 @@ fn start(home: &Home) -> Value {
 
 #[test]
 fn a_damaged_list_of_classes_is_reported() {
-    let (instructor, laptop) = (course(), Home::new());
+    let instructor = course();
+    let laptop = Home::new();
     let server = Server::start(&instructor, "127.0.0.1:0");
     join(&laptop, &server, "Kim");
     start(&laptop);
@@ -124,7 +125,8 @@ fn the_overview_opens_and_warns_if_the_course_of_a_record_is_damaged() {
 
 #[test]
 fn a_member_is_warned_of_work_whose_course_is_damaged() {
-    let (instructor, laptop) = (course(), Home::new());
+    let instructor = course();
+    let laptop = Home::new();
     let server = Server::start(&instructor, "127.0.0.1:0");
     join(&laptop, &server, "Kim");
     laptop.write(&format!("{DATA}/journals/note/owner.json"), "{");

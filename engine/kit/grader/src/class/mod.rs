@@ -246,7 +246,7 @@ impl Class {
     }
 }
 
-/// Returns a candidate for each upload and each student to whom it seems to belong.
+/// Returns a candidate for each upload and each of its likely owners.
 fn find_owners(downloads: Vec<Download>, roster: &Roster, rules: &Rules) -> Vec<Candidate> {
     let mut candidates = Vec::new();
     for (download_index, download) in downloads.into_iter().enumerate() {

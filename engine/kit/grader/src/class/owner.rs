@@ -8,7 +8,7 @@ use labkit_text::{Text, text};
 
 use crate::download::Upload;
 
-/// The student to whom an upload belongs.
+/// The student who owns an upload.
 #[derive(Debug)]
 pub(super) enum Owner {
     /// The student's index on the roster.

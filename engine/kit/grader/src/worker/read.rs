@@ -1,4 +1,4 @@
-//! Finds a student's submission, in whichever form it was handed in.
+//! Finds a student's submission, in any of the accepted formats.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -27,7 +27,7 @@ const PROBLEMS_MAX: usize = 20;
 /// Maximum length of a problem, in bytes.
 const PROBLEM_LENGTH_MAX: usize = 1000;
 
-/// What a student has handed in.
+/// The content of a student's submission.
 pub(super) enum Found {
     /// Steps to replay, with notes for the student about the files.
     Submission(Box<Submission>, Vec<Text>),

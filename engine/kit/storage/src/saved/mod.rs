@@ -67,7 +67,7 @@ impl SavedWork {
         }
     }
 
-    /// Like [`SavedWork::all`], but fails if the folders cannot be listed. Handing in must not mistake that for no work.
+    /// Like [`SavedWork::all`], but fails if the folders cannot be listed. Submitting must not mistake that for no work.
     pub fn try_all(state: &State) -> Result<Vec<SavedWork>, Failure> {
         let journals = state.journals();
         match fs::read_dir(&journals) {
