@@ -22,7 +22,10 @@ fn commands_of_an_installed_kubectl_are_undone_and_redone_across_a_crash() {
     kubectl("delete secrets one two");
     assert_eq!(secrets(), "");
 
-    home.run(&["undo"]).exits_with(0).out_has(&["kubectl delete (secrets/one, secrets/two)", "labkit redo"]);
+    let label = "kubectl delete (secrets/one, secrets/two)";
+    assert!(home.json(&["history"])["undo"].to_string().contains(label));
+    home.run(&["undo"]).exits_with(0).out_has(&[label, "labkit redo"]);
+    assert!(home.json(&["history"])["redo"].to_string().contains(label));
     assert_eq!(secrets(), "one two", "both requests belong to one command");
     home.run(&["undo"]).exits_with(0);
     end_process(&ready["pid"], Signal::SIGKILL);

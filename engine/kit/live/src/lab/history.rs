@@ -6,11 +6,13 @@ use std::collections::BTreeSet;
 use labkit_course::Lab;
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
-use labkit_work::{Action, Attempt, Cause, EndReason, EntryId, Reversal, Version, Work};
+use labkit_work::{Action, Attempt, Cause, EndReason, EntryId, Journal, Version, Work};
 
 use super::open_work::OpenWork;
 use super::{LiveLab, exam};
 use crate::protocol::replies::{AttemptView, EntryKind, EntryView, HistoryView, NamedState};
+use crate::recording::with_all_objects;
+use crate::session::snapshot::Snapshot;
 
 /// The least number of an ID's digits that `labkit restore` takes.
 const ID_DIGITS_MIN: usize = 4;
@@ -83,13 +85,14 @@ fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version
         })
     };
     let from = if lab.allows_undo() { at } else { None };
-    let reversal_label = |reversal: Reversal| label_of_entry(work, reversal.action);
+    let undo = from.and_then(|from| Some(label_of_action(work, work.undo_target(from)?.action, from)));
+    let redo = from.and_then(|from| work.redo_target(from));
     HistoryView {
         lab: work.lab().to_owned(),
         points_max: shows_points.then(|| lab.points_max()),
         can_return: lab.allows_undo(),
-        undo: from.and_then(|from| work.undo_target(from)).map(reversal_label),
-        redo: from.and_then(|from| work.redo_target(from)).map(reversal_label),
+        undo,
+        redo: redo.map(|reversal| label_of_action(work, reversal.action, reversal.target.entry)),
         attempts: attempts.collect(),
         snapshots: work
             .snapshots()
@@ -113,7 +116,10 @@ pub(super) fn find(open: &OpenWork, lab: &Lab, name: &str) -> Result<(Version, T
     match actions.filter(is_named).collect::<Vec<_>>().as_slice() {
         [] => Err(not_found(open.work.lab(), name, &named)),
         _ if !lab.allows_undo() => Err(exam::no_undo()),
-        [action] => Ok((action.result, text!("the state after `{command}`", command = label(&action.cause)))),
+        [action] => {
+            let command = label_of_action(&open.work, action.id, action.result.entry);
+            Ok((action.result, text!("the state after `{command}`")))
+        }
         _ => Err(Failure::usage(text!("several IDs begin with {name}"))
             .next(text!("labkit history --json shows the whole IDs"))),
     }
@@ -188,8 +194,32 @@ pub(super) fn has_points(work: &Work, id: EntryId) -> bool {
     work.entry(id).is_some_and(|entry| entry.cause != Cause::Import)
 }
 
-pub(super) fn label_of_entry(work: &Work, id: EntryId) -> Text {
-    label(&work.entry(id).expect("the entry was just found in the work").cause)
+/// Describes an action with all that it has changed. `end` is its last entry.
+pub(super) fn label_of_action(work: &Work, action: EntryId, end: EntryId) -> Text {
+    match label_with_all_objects(work, action, end) {
+        Some(label) => Text::plain(label),
+        None => label(&work.entry(action).expect("the entry was just found in the work").cause),
+    }
+}
+
+/// Returns the label of a command with all objects that it has changed up to the entry `end`. The label of a command
+/// is stored when it begins, so its later objects are only in its steps. Returns `None` if the stored label has to
+/// do.
+fn label_with_all_objects(work: &Work, action: EntryId, end: EntryId) -> Option<String> {
+    let entry = work.entry(action)?;
+    let Cause::Command(label) = &entry.cause else { return None };
+    // Rebuilding a journal is slow, so the rows of the history also keep their stored labels.
+    let step_count = work.entry(end)?.steps.saturating_sub(work.entry(entry.parent?)?.steps);
+    if step_count < 2 || !label.ends_with(')') {
+        return None;
+    }
+    let steps_at = |id: EntryId| {
+        let journal: Journal<Snapshot> = work.journal(work.last_version(id)?).ok()?;
+        Some(journal.snapshot.accepted_steps())
+    };
+    let earlier_count = steps_at(entry.parent?)?.len();
+    let steps = steps_at(end)?;
+    with_all_objects(label, steps.iter().skip(earlier_count).map(|timed| &timed.step))
 }
 
 fn label(cause: &Cause) -> Text {

@@ -11,7 +11,6 @@ use super::{LiveOptions, history};
 use crate::home;
 use crate::programs::starter_files;
 use crate::protocol::replies::{MoveKind, Moved, MovedPoints};
-use crate::recording::with_all_objects;
 use crate::restart::Restart;
 use crate::session::snapshot::Snapshot;
 
@@ -39,21 +38,6 @@ struct Destination {
     entry: Option<EntryId>,
     cause: Cause,
     kind: MoveKind,
-}
-
-/// Returns the label of a command with all objects that it has changed up to the entry `end`. The label of a command
-/// is stored when it begins, so its later objects are only in its steps. Returns `None` if the stored label has to
-/// do.
-fn label_with_all_objects(work: &Work, action: EntryId, end: EntryId) -> Option<String> {
-    let entry = work.entry(action)?;
-    let Cause::Command(label) = &entry.cause else { return None };
-    let steps_at = |id: EntryId| {
-        let journal: Journal<Snapshot> = work.journal(work.last_version(id)?).ok()?;
-        Some(journal.snapshot.accepted_steps())
-    };
-    let earlier_count = steps_at(entry.parent?)?.len();
-    let steps = steps_at(end)?;
-    with_all_objects(label, steps.iter().skip(earlier_count).map(|timed| &timed.step))
 }
 
 impl LiveOptions {
@@ -219,10 +203,7 @@ impl LiveOptions {
 
     /// Describes an action with all that it has changed. `end` is its last entry.
     fn label(&self, action: EntryId, end: EntryId) -> Text {
-        self.with_work(|work| match label_with_all_objects(work, action, end) {
-            Some(label) => Text::plain(label),
-            None => history::label_of_entry(work, action),
-        })
+        self.with_work(|work| history::label_of_action(work, action, end))
     }
 
     fn moved(&self, kind: MoveKind, points: Option<MovedPoints>) -> Moved {
