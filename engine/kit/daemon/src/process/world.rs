@@ -220,7 +220,17 @@ async fn boot(
 /// reset or stopped.
 fn limit_time(session: &Session, options: &DaemonOptions) {
     let name = attempts_name(&options.live.lab);
-    let latest = options.saved.load_value(&name);
+    let latest = match options.saved.try_load_value(&name) {
+        Ok(latest) => latest,
+        // A damaged file must not lock the student out of the exam.
+        Err(failure) => {
+            session.warn(text!(
+                "{problem}. labkit replaces this file, so the number and the time left of your exam attempt may have changed",
+                problem = failure.message
+            ));
+            None
+        }
+    };
     let attempt = LiveOptions::limit_time(session, options.snapshot.as_ref(), latest, real_time::date);
     if let Some(attempt) = attempt {
         options.saved.store_value(&name, &attempt);

@@ -142,6 +142,21 @@ impl SavedWork {
         serde_json::from_slice(&fs::read(self.file(name)).ok()?).ok()
     }
 
+    /// Like [`Self::load_value`], but fails if the file exists and cannot be read.
+    pub fn try_load_value<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Failure> {
+        let file = self.file(name);
+        match fs::read(&file) {
+            Ok(bytes) => match serde_json::from_slice(&bytes) {
+                Ok(value) => Ok(Some(value)),
+                Err(error) => Err(cannot_read(&file, &io::Error::from(error))),
+            },
+            Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory) => {
+                Ok(None)
+            }
+            Err(error) => Err(cannot_read(&file, &error)),
+        }
+    }
+
     /// Stores such a value. Errors are ignored, because no work depends on it.
     pub fn store_value(&self, name: &str, value: &impl Serialize) {
         let _ = self.try_store_value(name, value);

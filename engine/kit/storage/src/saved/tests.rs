@@ -169,3 +169,14 @@ fn work_that_is_set_aside_for_later_tasks_is_progress() {
         assert_eq!(saved.read().unwrap().is_empty(), is_empty);
     }
 }
+
+#[test]
+fn a_damaged_value_is_an_error_and_a_missing_one_is_not() {
+    let (_root, saved) = folder();
+    let load = || saved.try_load_value::<Value>("exam-1").map_err(|failure| failure.message.en);
+    assert_eq!(load(), Ok(None));
+    saved.store_value("exam-1", &json!({"attempt": 1}));
+    assert_eq!(load(), Ok(Some(json!({"attempt": 1}))));
+    fs::write(saved.file("exam-1"), "{").unwrap();
+    assert!(load().unwrap_err().contains("exam-1.json: EOF"));
+}
