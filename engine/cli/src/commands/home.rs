@@ -29,6 +29,10 @@ pub fn run(screen: &Screen, global: &Global, lists_labs: bool) -> Outcome {
     if let Some(warning) = &study.warning {
         screen.warn(warning);
     }
+    labkit_storage::progress::warn_of_damage(screen);
+    if let Err(failure) = labkit_storage::SavedExam::in_progress() {
+        screen.warn(failure.message);
+    }
     let today = study.today();
     if screen.json {
         print_json(screen, &study.course, &student, &today, &next);

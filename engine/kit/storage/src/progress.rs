@@ -11,12 +11,13 @@ use std::path::{Path, PathBuf};
 
 use labkit_live::{BestScore, BestScores};
 use labkit_screen::{Failure, Screen};
+use labkit_text::{Text, text};
 use labkit_work::Release;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{cannot_write, check_release, lock, write_durably};
+use crate::files::{cannot_read, cannot_write, check_release, lock, write_durably};
 use crate::real_time;
 use crate::state::State;
 
@@ -57,8 +58,22 @@ pub fn best_scores(state: &State, course: &CourseKey) -> Result<BestScores, Fail
 
 /// Records the points of a lab if they are the best so far. An error is only a warning: it does not affect the grade.
 pub fn record(screen: &Screen, course: &CourseKey, lab: &str, reached: BestScore) {
-    if let Err(failure) = try_record(course, lab, reached) {
-        screen.warn(failure.message);
+    match try_record(course, lab, reached) {
+        Ok(()) => warn_of_damage(screen),
+        Err(failure) => screen.warn(failure.message),
+    }
+}
+
+/// Warns if `points.json` cannot be read, or was set aside. The warning repeats until the student removes that file,
+/// because a process without a terminal may have set it aside.
+pub fn warn_of_damage(screen: &Screen) {
+    match State::open().and_then(|state| RecordFiles::of(&state)) {
+        Ok(files) => {
+            if let Some(warning) = files.damage_warning() {
+                screen.warn(warning);
+            }
+        }
+        Err(failure) => screen.warn(failure.message),
     }
 }
 
@@ -113,11 +128,29 @@ impl RecordFiles {
         read(&self.legacy).unwrap_or_default()
     }
 
+    /// The path at which a damaged `points.json` is kept.
+    fn damaged_points(&self) -> PathBuf {
+        self.points.with_extension("json.unreadable")
+    }
+
+    fn damage_warning(&self) -> Option<Text> {
+        if let Err(error) = read::<Record>(&self.points) {
+            return Some(cannot_read(&self.points, &error).message);
+        }
+        let damaged = self.damaged_points();
+        let error = read::<Record>(&damaged).err()?;
+        Some(text!(
+            "the file with your best scores was damaged ({reason}), so some may be missing. It is kept as {file}; delete it to stop this warning",
+            reason = Text::of_io_error(&error),
+            file = damaged.display()
+        ))
+    }
+
     /// Reads `points.json`. A file that someone has broken by hand is renamed, so that nothing is lost, and counts as empty.
     fn read_or_set_aside(&self) -> io::Result<Record> {
         match read(&self.points) {
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                fs::rename(&self.points, self.points.with_extension("json.unreadable"))?;
+                fs::rename(&self.points, self.damaged_points())?;
                 Ok(Record::default())
             }
             result => result,
@@ -254,5 +287,18 @@ mod tests {
         fs::write(&files.points, "not json").unwrap();
         assert_eq!(reach(&files, &key(None, "A course", "/a"), 3, 15).points, 3);
         assert_eq!(fs::read(folder.path().join("points.json.unreadable")).unwrap(), b"not json");
+    }
+
+    #[test]
+    fn a_broken_file_is_reported_until_it_is_deleted() {
+        let (_folder, files) = files();
+        assert_eq!(files.damage_warning(), None);
+        fs::write(&files.points, "{").unwrap();
+        assert!(files.damage_warning().unwrap().en.contains("points.json: EOF"));
+        reach(&files, &key(None, "A course", "/a"), 3, 15);
+        let warning = files.damage_warning().unwrap();
+        assert!(warning.en.contains("points.json.unreadable") && warning.en.contains("EOF"));
+        fs::remove_file(files.damaged_points()).unwrap();
+        assert_eq!(files.damage_warning(), None);
     }
 }

@@ -124,6 +124,14 @@ fn the_overview_opens_and_warns_if_the_course_of_a_record_is_damaged() {
 }
 
 #[test]
+fn the_overview_opens_and_warns_if_the_points_or_the_practice_exam_are_damaged() {
+    let home = course();
+    home.write(&format!("{DATA}/points.json"), "{");
+    home.write(&format!("{DATA}/drill-exam/exam.json"), "{");
+    home.run(&[]).exits_with(0).err_has(&["points.json.unreadable", "exam.json"]);
+}
+
+#[test]
 fn a_member_is_warned_of_work_whose_course_is_damaged() {
     let instructor = course();
     let laptop = Home::new();
