@@ -1,7 +1,7 @@
 //! `labkit fault`: injects faults, heals them, and lists them.
 
 use clap::{Args, Subcommand, ValueEnum};
-use labkit_live::protocol::replies::ComponentState;
+use labkit_live::protocol::replies::{AffectedTargets, ComponentState, FaultView};
 use labkit_live::protocol::{Client, requests};
 use labkit_notation::duration::{LabDuration, Offset};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
@@ -11,6 +11,9 @@ use serde_json::Value;
 
 use super::status::{hides_faults, print_components, print_faults};
 use crate::arguments::LabSelector;
+
+/// The faults that delete data from a disk. Healing ends them, but does not restore the data.
+const DATA_LOSS_VERBS: &[&str] = &["wipeDisk", "powerLoss"];
 
 #[derive(Debug, Args)]
 #[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
@@ -301,6 +304,10 @@ fn normalize_duration(text: &str) -> Result<String, Failure> {
 /// Injects or heals a fault, or stops or starts a component. Without a verb, lists the faults.
 pub async fn run(screen: &Screen, lab: &dyn Client, verb: Option<FaultVerb>) -> Outcome {
     let Some(verb) = verb else { return list(screen, lab).await };
+    let faults_before = match verb {
+        FaultVerb::Heal { .. } => lab.ask(requests::Faults {}).await?.faults,
+        _ => Vec::new(),
+    };
     let affected = match verb.clone() {
         FaultVerb::Inject(fault) => lab.ask(requests::Fault { fault: fault.to_json()? }).await?,
         FaultVerb::Heal { id } => lab.ask(requests::Heal { id }).await?,
@@ -312,8 +319,12 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: Option<FaultVerb>) -> 
         return Ok(Exit::Passed);
     }
     let targets = affected.targets.join(", ");
+    let members = members_with_lost_data(&faults_before, &affected).join(", ");
     let text = match (verb, affected.id) {
         (FaultVerb::Heal { .. }, _) if affected.targets.is_empty() => nothing_to_heal(lab).await,
+        (FaultVerb::Heal { .. }, _) if !members.is_empty() => text!(
+            "Ended the faults of {targets}, but healing does not restore data that was lost on {members}. To see which components are running: labkit fault"
+        ),
         (FaultVerb::Heal { .. }, _) => text!("Healed: {targets}"),
         (FaultVerb::Stop { .. }, _) => {
             text!("Stopped {targets}. To start it again: labkit fault start {targets}")
@@ -327,6 +338,21 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: Option<FaultVerb>) -> 
     };
     screen.print_prose(&text);
     Ok(Exit::Passed)
+}
+
+/// Returns the etcd members that lost data in the faults that were just healed.
+fn members_with_lost_data(faults_before: &[FaultView], healed: &AffectedTargets) -> Vec<String> {
+    let mut members = Vec::new();
+    for fault in faults_before {
+        let is_healed = match &healed.id {
+            Some(id) => fault.id == *id,
+            None => fault.healed_at.is_none() && healed.targets.contains(&fault.target),
+        };
+        if is_healed && DATA_LOSS_VERBS.contains(&fault.verb.as_str()) && !members.contains(&fault.target) {
+            members.push(fault.target.clone());
+        }
+    }
+    members
 }
 
 /// Whether a component runs as a static pod. This only chooses a message, so a failed request counts as no.

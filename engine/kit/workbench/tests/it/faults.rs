@@ -69,6 +69,26 @@ fn a_fault_is_undone_by_the_name_of_its_target() {
 }
 
 #[test]
+fn healing_says_that_lost_data_is_not_restored() {
+    play(LAB, None, async |student| {
+        let run = |verb| fault::run(&student.screen, &student.lab, Some(verb));
+        let heal = |id: &str| run(FaultVerb::Heal { id: Some(id.to_owned()) });
+        let power_loss = FaultVerb::Inject(Injection::PowerLoss { target: "etcd2".into() });
+        student.check(run(power_loss), Passed, &[]).await;
+        student.check(heal("fault-1"), Passed, &["does not restore data that was lost on etcd/etcd2."]).await;
+
+        let wipe = FaultVerb::Inject(Injection::WipeDisk { target: "etcd3".into() });
+        student.check(run(wipe), Passed, &[]).await;
+        student.check(run(kill("etcd2")), Passed, &[]).await;
+        student.check(heal("etcd2"), Passed, &["Healed: etcd/etcd2"]).await;
+        let heal_all = run(FaultVerb::Heal { id: None });
+        let reply =
+            student.check(heal_all, Passed, &["does not restore data that was lost on etcd/etcd3."]).await;
+        assert!(!reply.contains("Healed"), "{reply}");
+    });
+}
+
+#[test]
 fn simultaneous_faults_get_different_ids() {
     play(LAB, None, async |student| {
         let kill = |target| student.send(requests::Fault { fault: json!({ "kill": target }) });
