@@ -175,6 +175,26 @@ fn the_leader_is_the_current_holder_of_the_lease() {
 }
 
 #[test]
+fn a_wildcard_with_a_group_asks_about_that_group_only() {
+    let setup = "
+  - create:
+      manifest:
+        - apiVersion: rbac.authorization.k8s.io/v1
+          kind: ClusterRole
+          metadata: {name: reader}
+          rules: [{apiGroups: [example.com], resources: ['*'], verbs: [get]}]
+  - kubectl: create clusterrolebinding reader --clusterrole=reader --user=bob";
+    let tasks = "
+  - id: one
+    checks:
+      - {id: granted, title: {en: G, ko: 허}, points: 1, can: {as: bob, verb: get, resource: '*.example.com'}}
+      - {id: other, title: {en: O, ko: 딴}, points: 1, can: {as: bob, verb: get, resource: '*.example.org'}}
+      - {id: all, title: {en: A, ko: 다}, points: 1, can: {as: bob, verb: get, resource: '*'}}";
+    let report = grade_solution(CLUSTER, setup, tasks, "\n  - wait: 1s");
+    assert_eq!(failed(&report), ["other", "all"]);
+}
+
+#[test]
 fn except_finds_every_other_name_that_a_role_allows() {
     let setup = "
   - kubectl: create role one --verb=get --resource=configmaps --resource-name=a

@@ -245,9 +245,9 @@ impl CanCheck {
             RbacTarget::Resource { plural, group, .. } => (plural, group),
         };
         let (group, namespace) = if plural == WILDCARD {
-            // The wildcard stands for the resources of all groups. As in `kubectl auth can-i`, `*.GROUP` does not
-            // select the resources of one group. The loader refuses it for a built-in group.
-            (WILDCARD.to_owned(), self.namespace.clone().unwrap_or_default())
+            // `*` stands for the resources of all groups, and `*.GROUP` for those of one group. The loader refuses
+            // `*.GROUP` for a built-in group.
+            (written_group.unwrap_or(WILDCARD).to_owned(), self.namespace.clone().unwrap_or_default())
         } else {
             let found =
                 discover_plural(client, plural, written_group).await.map_err(|error| error.to_string())?;
