@@ -35,6 +35,7 @@ use crate::health::{Workloads, problem_of_nodes};
 use crate::mirror::{Mirror, Mirrored};
 use crate::outage::Outage;
 use crate::reservation::{Attempt, Record, Reservation};
+use crate::restarts::Restarts;
 
 /// The user of a client that acts as no other user.
 const OWN_USER: &str = "labkit";
@@ -76,6 +77,7 @@ pub struct RealCluster {
     outage: Outage,
     pub(crate) guard: Arc<Guard>,
     containers: Containers,
+    restarts: Arc<Restarts>,
     kubectl: OutsideKubectl,
 }
 
@@ -139,9 +141,13 @@ impl RealCluster {
         reservation.update(|stored| *stored = record).await?;
         let containers =
             Containers { api: api.clone(), mirror: mirror.clone(), outage: outage.clone(), probe_image };
+        let restarts = Arc::new(Restarts::default());
+        let observer = restarts.clone();
+        mirror.observe("restarts", Box::new(move |write, _| observer.observe(write, Instant::now())));
         let guard = Arc::new(Guard { api, mirror, reservation, pod_security, image });
         let kubectl = OutsideKubectl::new(KUBECONFIG, world.clock().now());
-        let cluster = Arc::new(RealCluster { report, component, outage, guard, containers, kubectl });
+        let cluster =
+            Arc::new(RealCluster { report, component, outage, guard, containers, restarts, kubectl });
         if let Err(error) = cluster.guard.prepare().await {
             // The first error is the one that explains the others.
             let _ = cluster.close().await;
@@ -328,6 +334,10 @@ impl LabCluster for RealCluster {
 
     fn runs_pod(&self, pod: &Value) -> bool {
         Pod::from_value(pod).is_ok_and(|pod| has_running_container(&pod))
+    }
+
+    fn has_just_restarted(&self, uid: &str) -> bool {
+        self.restarts.is_recent(uid, Instant::now())
     }
 
     fn find_containers(

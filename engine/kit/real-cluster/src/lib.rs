@@ -3,7 +3,7 @@
 //! - `api`: the connection. `kinds`: what the server serves. `error`: [`ClusterError`]. `outage`: the first failure of a run.
 //! - `portability`: whether a lab can run on a real cluster.
 //! - `claim`: the permission to use a cluster. `reservation`: one run at a time, and the record of what was there before it.
-//! - `mirror`: all objects, kept up to date by watches. `authors`: who has written a change.
+//! - `mirror`: all objects, kept up to date by watches. `authors`: who has written a change. `restarts`: of containers.
 //! - `guard`: decides about each request of a step. `containers`: commands, logs and connections in pods.
 //! - `cluster`: [`RealCluster`], which puts these behind the interface of checks and steps.
 //! - `cleanup`: removes what a run has made. `health`: finds the failures that are not the student's.
@@ -35,6 +35,7 @@ mod pool;
 mod portability;
 mod practice;
 mod reservation;
+mod restarts;
 
 pub use build::{BUILD_SECONDS, BuildCommand, BuildError};
 pub use claim::{DEFAULT_PROBE_IMAGE, claim, release, verify_claim};

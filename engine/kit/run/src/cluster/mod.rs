@@ -87,6 +87,9 @@ pub trait LabCluster: Debug + Send + Sync {
     /// Whether a pod's node runs one of its containers.
     fn runs_pod(&self, pod: &Value) -> bool;
 
+    /// Whether the pod with this uid has just restarted a container, perhaps too quickly for a check to see it unready.
+    fn has_just_restarted(&self, uid: &str) -> bool;
+
     /// Returns the named or the default container of each matching pod that has a node, sorted by pod.
     fn find_containers(
         &self,

@@ -96,6 +96,11 @@ impl LabCluster for Cluster {
         self.runs_pod_on(pod["spec"]["nodeName"].text(), &ObjectKey::new(pod.namespace(), pod.name()))
     }
 
+    /// Checks take no virtual time, so they see the pod unready.
+    fn has_just_restarted(&self, _: &str) -> bool {
+        false
+    }
+
     fn find_containers(
         &self,
         namespace: &str,

@@ -17,4 +17,4 @@ pub use differences::{differences, facts_of_differences, field_fact};
 pub use labkit_reports::finding::{Datum, Fact, Finding, LabelKind};
 pub use objects::{about, about_selection, listed, missing, names, with_objects_named};
 pub use patterns::datum_of_pattern;
-pub use pods::{pod_status, unready};
+pub use pods::{pod_status, restarted, unready};

@@ -28,6 +28,15 @@ pub fn unready(pod: &Value) -> Finding {
     Finding { stuck: Some(object), ..finding }
 }
 
+/// Says that a pod is ready again after a container has ended.
+pub fn restarted(pod: &Value) -> Finding {
+    let mut facts = vec![Fact::new("", text!("a container that has just restarted"))];
+    let mut containers = pod["status"]["containerStatuses"].as_array().into_iter().flatten();
+    facts.extend(containers.find_map(exit_code).map(|code| Fact::new(text!("last exit code"), code.clone())));
+    let object = ObjectRef::of(pod);
+    Finding::about_object(&object, facts).with_command(object.kubectl("describe"))
+}
+
 fn exit_code(container: &Value) -> Option<&Value> {
     ["state", "lastState"].iter().find_map(|state| container[state]["terminated"].get("exitCode"))
 }

@@ -10,7 +10,7 @@ use labkit_notation::object_name::or_name;
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
 use labkit_run::findings::{
-    Datum, Fact, Finding, about, about_selection, listed, missing, pod_status, unready,
+    Datum, Fact, Finding, about, about_selection, listed, missing, pod_status, restarted, unready,
 };
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator};
@@ -122,6 +122,7 @@ impl Runs {
             .iter()
             .find_map(|workload| self.problem_in_spec(workload))
             .or_else(|| self.unready_pod(workloads, &pods, run))
+            .or_else(|| pods.iter().find_map(|pod| recent_restart(pod, run)))
             .or_else(|| workloads.iter().find_map(ActiveWorkload::rollout_problem))
             .or_else(|| pods.iter().find_map(|pod| self.problem_in_pod(pod, run)))
             .or_else(|| self.problem_in_number(&pods))
@@ -198,6 +199,11 @@ impl Runs {
         let finding = about_selection(&self.of, facts);
         Some(Finding { stuck: (count == 0).then(|| self.of.clone()), ..finding })
     }
+}
+
+fn recent_restart(pod: &StoredPod, run: &Run) -> Option<Finding> {
+    let uid = pod.metadata.uid.as_ref()?;
+    run.cluster.has_just_restarted(uid).then(|| restarted(&pod.json))
 }
 
 /// A workload with its pods that have not ended and are not being deleted.
