@@ -159,14 +159,24 @@ test("the drills that release 02971a1e has stored still count, and a failed one 
   await student.sees(".review-results", "Skipped");
 });
 
+/**
+ * Starts the review of a student who missed these questions of an exam two days ago, in this order.
+ * @param {Student} student
+ * @param {string[]} questions
+ */
+async function reviewMissedQuestions(student, questions) {
+  await student.page.goto(site.url + TODAY);
+  const firstAt = Date.now() - 2 * DAY_MS;
+  const seen = Object.fromEntries(questions.map((id, index) => [id, { isFull: false, at: firstAt + index }]));
+  await seed(student, { "labkit:/course/:practice-exam-seen": JSON.stringify(seen) });
+  await student.page.reload();
+  await follow(student, "Start the review");
+}
+
 test("a question without hints says so, and can be given up", THOROUGH, async (context) => {
   const student = await newStudent(context);
   const { page } = student;
-  await page.goto(site.url + TODAY);
-  const seen = { "q-app-settings": { isFull: false, at: Date.now() - 2 * DAY_MS } };
-  await seed(student, { "labkit:/course/:practice-exam-seen": JSON.stringify(seen) });
-  await page.reload();
-  await follow(student, "Start the review");
+  await reviewMissedQuestions(student, ["q-app-settings"]);
   await page.locator(".review-actions a[href$='q-app-settings']").click();
   await student.waitForPrompt();
   await student.pressInTask("Hint");
@@ -179,12 +189,7 @@ test("a question without hints says so, and can be given up", THOROUGH, async (c
 test("a skipped question does not keep the others waiting", async (context) => {
   const student = await newStudent(context);
   const { page } = student;
-  await page.goto(site.url + TODAY);
-  const missed = { isFull: false, at: Date.now() - 2 * DAY_MS };
-  const seen = { "q-app-settings": missed, "q-autoscaler": { ...missed, at: missed.at + 1 } };
-  await seed(student, { "labkit:/course/:practice-exam-seen": JSON.stringify(seen) });
-  await page.reload();
-  await follow(student, "Start the review");
+  await reviewMissedQuestions(student, ["q-app-settings", "q-autoscaler"]);
   await page.locator(".review-actions a[href$='q-app-settings']").waitFor();
   await student.press("Skip for now");
   await student.press("Review more");
@@ -194,11 +199,7 @@ test("a skipped question does not keep the others waiting", async (context) => {
 test("a question that was missed in an exam returns as a lab with checks", THOROUGH, async (context) => {
   const student = await newStudent(context);
   const { page } = student;
-  await page.goto(site.url + TODAY);
-  const seen = { "q-app-settings": { isFull: false, at: Date.now() - 2 * DAY_MS } };
-  await seed(student, { "labkit:/course/:practice-exam-seen": JSON.stringify(seen) });
-  await page.reload();
-  await follow(student, "Start the review");
+  await reviewMissedQuestions(student, ["q-app-settings"]);
   await page.locator(".review-actions a").click();
   await student.sees(".review-question", /REGION=(north|south|east|west)/);
   await student.waitForPrompt();
