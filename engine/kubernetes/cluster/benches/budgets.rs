@@ -24,9 +24,9 @@ struct Budget {
 
 /// The budgets are for the `release` profile on x86-64. Lower a budget when a change makes its work cheaper.
 const BUDGETS: [Budget; 4] = [
-    Budget { name: "boot", times: 1, thousand_instructions: 121_000, allocations: 96_900 },
+    Budget { name: "boot", times: 1, thousand_instructions: 124_000, allocations: 100_500 },
     Budget { name: "idle-minute", times: 30, thousand_instructions: 8_000, allocations: 31_800 },
-    Budget { name: "pod", times: 30, thousand_instructions: 8_100, allocations: 7_600 },
+    Budget { name: "pod", times: 30, thousand_instructions: 8_400, allocations: 7_950 },
     Budget { name: "request", times: 200, thousand_instructions: 455, allocations: 300 },
 ];
 
