@@ -1,6 +1,5 @@
 //! Decides whether the deletion of an object is probably a mistake in a task.
 
-use labkit_api::json::Json;
 use labkit_notation::objects::ObjectRef;
 use serde_json::Value;
 
@@ -29,5 +28,5 @@ fn wants_gone(check: &Check, object: &Value) -> bool {
 }
 
 fn is_named_by(reference: &ObjectRef, object: &Value) -> bool {
-    object["kind"] == reference.kind && reference.name.as_deref() == Some(object.name())
+    reference.name.is_some() && reference.names(object)
 }

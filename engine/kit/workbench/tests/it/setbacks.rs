@@ -39,6 +39,14 @@ fn an_object_that_is_unused_or_back_is_not_missed() {
 }
 
 #[test]
+fn an_object_with_the_same_name_in_another_namespace_is_not_missed() {
+    check(
+        "kubectl -n kube-public create configmap prices; kubectl -n kube-public delete configmap prices",
+        None,
+    );
+}
+
+#[test]
 fn a_broken_rule_is_named() {
     check("etcdctl put kept x", Some("A rule of this task is broken: “Keep the key”."));
 }
