@@ -82,6 +82,7 @@ setup:
 tasks:
   - id: repair
     title: {en: Balance the books, ko: 장부 맞추기}
+    deletes: [statefulset/ledger -n finance]   # Its claim templates cannot be edited.
     setup:
       - wait: 35s   # DNS answers are cached for 30 seconds.
     checks:
