@@ -69,7 +69,9 @@ fn broken(application: &str, cause: &str) -> Drill<'static> {
 
 /// The causes break the application, right repairs earn all points, and wrong ones do not.
 fn check_lint(drill: &Drill<'_>) {
-    assert_eq!(lint_drill(drill).problems, []);
+    let result = lint_drill(drill);
+    assert_eq!(result.problems, []);
+    assert_eq!(result.warnings, []);
 }
 
 fn check_sleep(drill: &Drill<'_>) {

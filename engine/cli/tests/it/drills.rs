@@ -109,6 +109,34 @@ fn lint_finds_causes_that_break_nothing_or_are_not_repaired() {
 }
 
 #[test]
+fn lint_warns_of_a_repair_that_deletes_what_a_check_names() {
+    let lab = "cluster: {etcd: {members: 1}, apiServer: {}}
+submission: {allow: [etcdctl, kubectl]}
+setup: [{kubectl: create configmap door --from-literal state=open}]
+tasks:
+  - id: repair
+    checks: [{id: open, title: Open, points: 5, has: {of: configmap/door, fields: {data: {state: open}}}}]
+";
+    let cause = "kind: Cause
+title: Shut
+topic: door
+level: 1
+explanation: Nobody gets in.
+find: [kubectl get configmap door]
+break: [{patch: {kind: ConfigMap, name: door, patch: {data: {state: shut}, immutable: true}}}]
+repair: [{kubectl: delete configmap door}, {kubectl: create configmap door --from-literal state=open}]
+";
+    let home = course();
+    home.write("drills/causes/shut.yaml", [HEAD, cause].concat());
+    let warnings = |lab: &str| {
+        home.write_lab("drills", lab);
+        home.json(&["lint", "drills/causes/shut.yaml"]).to_string()
+    };
+    assert!(warnings(lab).contains("shut: the solution of the task repair deletes configmap/door"));
+    assert!(!warnings(&format!("{lab}    deletes: [configmap/door]\n")).contains("deletes configmap/door"));
+}
+
+#[test]
 fn a_further_application_has_its_own_drills() {
     let home = course();
     home.write("drills/applications/barn/lab.yaml", home.read("drills/lab.yaml"));

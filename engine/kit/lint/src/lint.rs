@@ -204,7 +204,7 @@ fn find_free_values(
 }
 
 /// Reports the deletions of a solution that a live lab would take for mistakes.
-fn undeclared_deletions(subject: &Subject<'_>) -> Vec<Text> {
+pub(crate) fn undeclared_deletions(subject: &Subject<'_>) -> Vec<Text> {
     let task = subject.task;
     let deletions = subject.effect.changes.iter().filter(|change| change.is_deletion() || change.is_replaced);
     let needed = deletions.filter(|change| task.misses(&change.before, &task.checks));

@@ -1,7 +1,7 @@
 //! Tests a catalogue of drills. The application must work without a cause. With each cause, and in each drawn drill, it
 //! must be broken, and the repair must earn all points.
 
-use labkit_course::drills::{Catalogue, Drill, folder_of};
+use labkit_course::drills::{Catalogue, Cause, Drill, folder_of};
 use labkit_course::{LabFolder, Submission, load_lab};
 use labkit_notation::diagnostic::render_plain;
 use labkit_replay::{grade, trusted};
@@ -11,7 +11,8 @@ use labkit_text::{Language, Text, text};
 
 use crate::executor::{self, Executor};
 use crate::failures::failure_summary;
-use crate::lint::LintResult;
+use crate::lint::{LintResult, undeclared_deletions};
+use crate::subject::Subject;
 
 /// The number of a drill that is put together from given causes, and not drawn.
 const UNNUMBERED: u32 = 0;
@@ -51,11 +52,13 @@ pub fn lint_drills(
     for of_drill in executor::map(executor, &all, lint_drill) {
         result.runs += of_drill.runs;
         result.problems.extend(of_drill.problems);
+        result.warnings.extend(of_drill.warnings);
     }
     result
 }
 
-/// Tests one drill. If it is unnumbered and has one cause, this includes the cause's right and wrong repairs.
+/// Tests one drill. If it is unnumbered and has one cause, this includes the cause's right and wrong repairs, and what
+/// its repair deletes.
 pub fn lint_drill(drill: &Drill<'_>) -> LintResult {
     let names = drill.causes.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
     let name = match drill.number {
@@ -63,25 +66,41 @@ pub fn lint_drill(drill: &Drill<'_>) -> LintResult {
         UNNUMBERED => names,
         _ => format!("{} ({names})", drill.name()),
     };
-    let outcomes = run_drill(drill);
-    let problems = outcomes.iter().flatten().map(|problem| text!("{name}: {problem}")).collect();
-    LintResult { lab: drill.name(), runs: outcomes.len() as u64, problems, ..LintResult::default() }
-}
-
-/// Grades the broken application and its repairs. Returns one entry for each run: its problem, if it has one.
-fn run_drill(drill: &Drill<'_>) -> Vec<Option<Text>> {
+    let named = |message: &Text| text!("{name}: {problem}", problem = message);
+    let mut result = LintResult { lab: drill.name(), ..LintResult::default() };
     let lab = match load_lab(&drill.files(), &drill.name()).and_then(LabFolder::with_valid_submissions) {
         Ok(lab) => lab,
         Err(problems) => {
             let message =
                 Text::from_fn(Language::with_catalogue(), |language| render_plain(&problems, language));
-            return vec![Some(message)];
+            return LintResult { runs: 1, problems: vec![named(&message)], ..result };
         }
     };
+
+    let outcomes = run_drill(drill, &lab);
+    result.runs = outcomes.len() as u64;
+    result.problems = outcomes.iter().flatten().map(named).collect();
+    if result.problems.is_empty() && only_cause(drill).is_some() {
+        let drawn = lab.with_variants_of(UNNUMBERED_SEED);
+        result.warnings = undeclared_deletions(&Subject::new(&drawn, 0)).iter().map(named).collect();
+    }
+    result
+}
+
+/// Returns the cause of a drill that was put together to test this one cause.
+fn only_cause<'a>(drill: &Drill<'a>) -> Option<&'a Cause> {
+    match drill.causes[..] {
+        [(_, cause)] if drill.number == UNNUMBERED => Some(cause),
+        _ => None,
+    }
+}
+
+/// Grades the broken application and its repairs. Returns one entry for each run: its problem, if it has one.
+fn run_drill(drill: &Drill<'_>, lab: &LabFolder) -> Vec<Option<Text>> {
     let seed = if drill.number == UNNUMBERED { UNNUMBERED_SEED } else { drill.number.into() };
     let run = |name: &str, steps: &[Step], expected: Expected| {
         let submission = Submission { steps: steps.to_vec(), ..lab.start.clone() };
-        let report = grade(&lab, &submission, &trusted(name, seed));
+        let report = grade(lab, &submission, &trusted(name, seed));
         let problem = problem(&report, expected)?;
         Some(text!("{name}: {problem}"))
     };
@@ -90,9 +109,7 @@ fn run_drill(drill: &Drill<'_>) -> Vec<Option<Text>> {
     if !drill.causes.is_empty() {
         outcomes.push(run("break", &lab.start.steps, Expected::Broken));
     }
-    if drill.number == UNNUMBERED
-        && let [(_, cause)] = &drill.causes[..]
-    {
+    if let Some(cause) = only_cause(drill) {
         for (name, steps) in &cause.right {
             outcomes.push(run(&format!("right.{name}"), steps, Expected::AllPoints));
         }
