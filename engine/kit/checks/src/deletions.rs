@@ -19,6 +19,9 @@ fn reads(check: &Check, object: &Value) -> bool {
     if !check.parts().is_empty() {
         return check.parts().iter().any(|part| reads(part, object));
     }
+    if let Some(question) = &check.answer {
+        return question.subjects().any(|reference| is_named_by(reference, object));
+    }
     check.gone.is_none() && check.objects().iter().any(|reference| is_named_by(reference, object))
 }
 

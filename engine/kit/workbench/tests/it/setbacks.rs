@@ -8,12 +8,14 @@ submission: {allow: [kubectl, etcdctl]}
 setup:
   - kubectl: create configmap menu
   - kubectl: create configmap prices
+  - kubectl: create configmap hours --from-literal=opens=9
 tasks:
   - id: menu
     hints: [Look at the menu.]
     checks:
       - {id: rule, title: Keep the key, points: 0, changed: {key: kept, is: 0}}
       - {id: price, title: Price, points: 1, after: [rule], resource: {of: {kind: ConfigMap, name: prices}, object: {data: {tea: '2'}}}}
+      - {id: opens, title: Opens, points: 1, answer: {equals: {cel: hours.data.opens, objects: {hours: configmap/hours}}}}
 ";
 
 #[track_caller]
@@ -31,6 +33,11 @@ fn check(script: &str, expected: Option<&str>) {
 #[test]
 fn an_object_that_a_check_names_is_missed() {
     check("kubectl delete configmap prices", Some("You have deleted the ConfigMap prices"));
+}
+
+#[test]
+fn an_object_that_a_question_is_about_is_missed() {
+    check("kubectl delete configmap hours", Some("You have deleted the ConfigMap hours"));
 }
 
 #[test]

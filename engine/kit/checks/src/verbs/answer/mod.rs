@@ -11,6 +11,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_api::duration::parse_duration;
 use labkit_notation::cel::{Cel, Condition};
+use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::plain_text;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
@@ -257,9 +258,15 @@ impl AnswerCheck {
         self.equals.as_ref().or(self.one_of.as_ref())
     }
 
+    /// The objects from which the correct answer is computed. They are not among the check's own objects, which titles
+    /// and findings show, because a name may be the answer.
+    pub(crate) fn subjects(&self) -> impl Iterator<Item = &ObjectRef> {
+        self.expression().into_iter().flat_map(|expression| expression.objects.values())
+    }
+
     /// Says so if an object that the expression reads does not exist. It names only the kind: the name may be the answer.
     async fn missing_object(&self, run: &Run) -> Option<Text> {
-        for of in self.expression()?.objects.values() {
+        for of in self.subjects() {
             if run.read(of).await.is_ok_and(|found| found.is_null()) {
                 return Some(text!("the {kind} that the question is about does not exist", kind = of.kind));
             }
