@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{cannot_read, cannot_write, check_release, lock, write_durably};
+use crate::files::{cannot_read, cannot_write, check_release, lock, move_aside, write_durably};
 use crate::real_time;
 use crate::state::State;
 
@@ -150,7 +150,9 @@ impl RecordFiles {
     fn read_or_set_aside(&self) -> io::Result<Record> {
         match read(&self.points) {
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                fs::rename(&self.points, self.damaged_points())?;
+                let damaged = self.damaged_points();
+                move_aside(&damaged)?;
+                fs::rename(&self.points, damaged)?;
                 Ok(Record::default())
             }
             result => result,
@@ -287,6 +289,17 @@ mod tests {
         fs::write(&files.points, "not json").unwrap();
         assert_eq!(reach(&files, &key(None, "A course", "/a"), 3, 15).points, 3);
         assert_eq!(fs::read(folder.path().join("points.json.unreadable")).unwrap(), b"not json");
+    }
+
+    #[test]
+    fn a_second_broken_file_does_not_replace_the_first() {
+        let (folder, files) = files();
+        for content in ["first", "second"] {
+            fs::write(&files.points, content).unwrap();
+            reach(&files, &key(None, "A course", "/a"), 3, 15);
+        }
+        assert_eq!(fs::read(files.damaged_points()).unwrap(), b"second");
+        assert_eq!(fs::read(folder.path().join("points.json.unreadable.1")).unwrap(), b"first");
     }
 
     #[test]

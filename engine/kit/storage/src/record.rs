@@ -14,7 +14,7 @@ use labkit_sim::seed::fnv1a;
 use labkit_text::{Text, text};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{PRIVATE_FILE, cannot_write, create_private_folder, lock, write_atomically};
+use crate::files::{PRIVATE_FILE, cannot_write, create_private_folder, lock, move_aside, write_atomically};
 use crate::owner::Owner;
 use crate::progress::best_scores;
 use crate::real_time;
@@ -69,6 +69,7 @@ impl RecordFile {
     /// Keeps a copy of the damaged file, and replaces it by its readable lines. Returns the copy.
     fn repair(&self, readable: &Record) -> io::Result<PathBuf> {
         let copy = self.path.with_extension("jsonl.damaged");
+        move_aside(&copy)?;
         fs::copy(&self.path, &copy)?;
         write_atomically(&self.path, readable.to_text().as_bytes(), PRIVATE_FILE)?;
         Ok(copy)

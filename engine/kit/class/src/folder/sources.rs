@@ -6,6 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_grader::class_folder::{GOOD_POLICY, POLICY, roster_file, roster_files, write_synced};
+use labkit_storage::files::move_aside;
 
 use super::Folder;
 
@@ -79,6 +80,7 @@ fn remove(place: &Path, successor: Option<&[u8]>) -> io::Result<Option<PathBuf>>
         return fs::remove_file(place).map(|()| None);
     }
     let kept = place.with_added_extension("replaced");
+    move_aside(&kept)?;
     fs::rename(place, &kept)?;
     Ok(Some(kept))
 }
@@ -109,5 +111,20 @@ mod tests {
             (fs::read_to_string(&own).unwrap().as_str(), folder.link_policy(&own).unwrap()),
             ("edited", None)
         );
+    }
+
+    #[test]
+    fn every_replaced_policy_is_kept() {
+        let home = tempfile::tempdir().unwrap();
+        let folder = Folder::create(&home.path().join("fall")).unwrap();
+        let own = home.path().join("mine.yaml");
+        fs::write(&own, "mine").unwrap();
+        for content in ["first", "second"] {
+            fs::write(folder.policy(), content).unwrap();
+            folder.link_policy(&own).unwrap();
+            fs::remove_file(folder.policy()).unwrap();
+        }
+        let read = |extension| fs::read_to_string(folder.policy().with_added_extension(extension)).unwrap();
+        assert_eq!([read("replaced.1"), read("replaced")], ["first", "second"]);
     }
 }

@@ -3,6 +3,7 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
+use labkit_storage::files::move_aside;
 use labkit_text::{Text, text};
 
 use super::error::RunError;
@@ -90,7 +91,11 @@ fn read_marks(class: &Path, warnings: &mut Vec<Text>) -> Result<AnswerSheet, Run
     };
     let path = class.join(MARKS);
     let damaged = class.join(format!("{MARKS}.damaged"));
-    if fs::read(&path).is_err() || fs::rename(&path, &damaged).is_err() {
+    let set_aside = || {
+        move_aside(&damaged)?;
+        fs::rename(&path, &damaged)
+    };
+    if fs::read(&path).is_err() || set_aside().is_err() {
         return Err(RunError::Read(class.to_owned(), error));
     }
     let damaged = damaged.display();
