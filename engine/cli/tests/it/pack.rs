@@ -218,6 +218,23 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
 }
 
 #[test]
+fn an_exam_with_a_damaged_attempt_starts_with_a_warning() {
+    let home = Home::new();
+    course_with_exam(&home);
+    home.run(&["pack", "--exam", "--minutes", "45", "--out", "exam"]).exits_with(0);
+    let start = || home.run_in("exam", &["start", "final", "--student", "kim"]).exits_with(0);
+    start();
+    home.run(&["stop"]).exits_with(0);
+    let stored = crate::class::folder_contents(&home.path().join(".local/share/labkit/journals"));
+    let attempt = stored.keys().find(|path| path.contains("/exam-")).expect("the attempt is stored");
+    std::fs::write(attempt, "{").unwrap();
+
+    let started = start().out_has(&["Exam: 4"]);
+    let messages = started.err.clone() + &home.run(&["answer", "code", "7"]).exits_with(0).err;
+    assert_eq!(messages.matches("labkit replaces this file").count(), 1, "{messages}");
+}
+
+#[test]
 fn built_in_labs_are_packed_as_exams_with_a_warning() {
     let home = Home::new();
     home.run(&["pack", "2.4", "black-friday", "--exam", "--out", "exam"])
