@@ -68,3 +68,25 @@ test("the picture shows the present without playing any frame, and replays on re
   assert.equal(await page.locator(".offers button").count(), 0);
   assert.deepEqual(student.errors, []);
 });
+
+test("long names of changed pods are shortened, so that the caption shows every change", async () => {
+  const student = new Student(await browser.newPage({ reducedMotion: "reduce" }));
+  const { page } = student;
+  const pods = ["a", "b", "c", "d"].map((name) => [
+    `pod/default/storefront-checkout-7d9f8c6b54-x2k9${name}`,
+    { status: "ContainerCreating", on: "a" },
+  ]);
+  const frames = [{ ...command(0, "Pending")[0], set: Object.fromEntries(pods) }];
+  await page.exposeFunction("request", () => ({ scene: SCENE, frames, position: 1 }));
+  await page.goto(`${site.url}en/index.html`);
+  await page.evaluate(async (script) => {
+    const root = document.createElement("main");
+    root.style.cssText = "width: 500px; height: 500px";
+    document.body.replaceChildren(root);
+    await (await import(script)).mount(root, { request: Reflect.get(window, "request"), offersFaults: false });
+  }, `${site.url}assets/picture/live.js`);
+  await student.sees(".is-present .caption", "+2");
+  const line = page.locator(".caption p").first();
+  assert.ok(await line.evaluate((line) => line.scrollWidth <= line.clientWidth));
+  await page.close();
+});
