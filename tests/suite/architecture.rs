@@ -21,6 +21,7 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("text", &[]),
             ("gaps", &["sim", "text"]),
             ("templates", &["text"]),
+            ("files", &["text"]),
             ("stamp", &[]),
         ],
     ),
