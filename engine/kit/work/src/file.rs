@@ -3,10 +3,12 @@
 //!
 //! The caller makes sure that there is one writer at a time. Readers need no lock.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, OpenOptions};
 use std::io::{self, ErrorKind, Write};
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+
+use labkit_files::{Access, copy_aside, replace, sync_parent};
 
 use crate::error::WorkError;
 use crate::record::Changes;
@@ -14,6 +16,8 @@ use crate::work::{Merged, Work, parse_lines};
 
 /// The size of replaced lines that is never worth a rewrite, in bytes.
 const SLACK: usize = 16 * 1024;
+
+const DAMAGED: &str = "damaged";
 
 #[derive(Debug, Clone)]
 pub struct WorkFile {
@@ -82,7 +86,7 @@ impl WorkFile {
             return Err(error);
         }
         if size == 0 {
-            self.sync_folder()?;
+            sync_parent(&self.path)?;
         }
         Ok(size + text.len() as u64)
     }
@@ -92,30 +96,13 @@ impl WorkFile {
         let old = self.read()?;
         let (_, damaged) = parse_lines(&old);
         if damaged > 0 {
-            write_synced(&self.damaged_path(), &old)?;
+            copy_aside(&self.path, &old, DAMAGED)?;
         }
-        let new = self.path.with_added_extension("new");
-        write_synced(&new, work.lines().to_text().as_bytes())?;
-        fs::rename(&new, &self.path)?;
-        self.sync_folder()
+        replace(&self.path, work.lines().to_text(), Access::Private)
     }
 
+    /// The latest copy of a file with damaged lines. Earlier ones have a number after this name.
     pub fn damaged_path(&self) -> PathBuf {
-        self.path.with_added_extension("damaged")
+        self.path.with_added_extension(DAMAGED)
     }
-
-    fn sync_folder(&self) -> io::Result<()> {
-        let folder = self.path.parent().filter(|folder| !folder.as_os_str().is_empty());
-        File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
-    }
-}
-
-fn write_synced(path: &Path, content: &[u8]) -> io::Result<()> {
-    let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)?;
-    let written = file.write_all(content).and_then(|()| file.sync_all());
-    if written.is_err() {
-        // A part of the file would only take the space that the next save needs.
-        let _ = fs::remove_file(path);
-    }
-    written
 }

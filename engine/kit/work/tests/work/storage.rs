@@ -41,6 +41,11 @@ fn a_changed_entry_is_noticed_and_its_file_is_kept() {
     assert_eq!((work.points_reached(), damaged), (1, 1));
     file.rewrite(&work).unwrap();
     assert_eq!(fs::read_to_string(file.damaged_path()).unwrap(), changed);
+
+    fs::write(&file.path, "damaged again\n").unwrap();
+    file.rewrite(&work).unwrap();
+    assert_eq!(fs::read_to_string(file.damaged_path()).unwrap(), "damaged again\n");
+    assert_eq!(fs::read_to_string(folder.path().join("work.damaged.1")).unwrap(), changed);
 }
 
 #[test]
