@@ -8,24 +8,20 @@ use async_trait::async_trait;
 use labkit_class_client::memberships;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::status::Scores;
-use labkit_commands::{CommandHost, Store, confirmation, submit};
+use labkit_commands::{CommandHost, Existing, Store, confirmation};
 use labkit_course_files::scores_of_running;
+use labkit_files::Access;
 use labkit_live::protocol::Client;
 use labkit_live::protocol::replies::{HistoryView, Status};
 use labkit_screen::{Failure, Screen};
-use labkit_storage::files::{cannot_read, cannot_write, create_parent, write_atomically};
+use labkit_storage::files::{cannot_read, write_file};
 use labkit_storage::running::select_lab;
 use labkit_storage::{SavedWork, State};
 use labkit_text::Text;
 
-use super::history;
-use super::schema::schema;
+use super::{history, submission_folder};
 use crate::arguments::Global;
 use crate::control::Connection;
-
-/// The permissions of an ordinary file, before the umask, and of one that only its owner can read.
-const SHARED_MODE: u32 = 0o666;
-const PRIVATE_MODE: u32 = 0o600;
 
 pub struct ThisComputer<'a> {
     pub screen: &'a Screen,
@@ -57,7 +53,7 @@ impl CommandHost for ThisComputer<'_> {
     }
 
     fn write_file(&self, file: &Path, text: &str) -> Result<(), Failure> {
-        write(file, text, SHARED_MODE)
+        write_file(file, text, Access::Usual)
     }
 
     fn is_typed(&self) -> bool {
@@ -113,25 +109,17 @@ impl Store for Disk {
     }
 
     fn write_private(&self, file: &Path, text: &str) -> Result<(), Failure> {
-        write(file, text, PRIVATE_MODE)
+        write_file(file, text, Access::Private)
     }
 
-    fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure> {
-        write_submission(file, text)
+    fn write_submission(
+        &self,
+        screen: &Screen,
+        folder: &Path,
+        files: &[(String, String)],
+        existing: Existing,
+    ) -> Result<(), Failure> {
+        let files = submission_folder::files(folder, files.iter().cloned());
+        submission_folder::write(screen, folder, &files, existing)
     }
-}
-
-/// Writes a file of a submission. The main file names its schema for editors.
-pub(super) fn write_submission(file: &Path, text: &str) -> Result<(), Failure> {
-    if file.ends_with(submit::FILE)
-        && let Some(header) = schema("submission", file)
-    {
-        return write(file, &format!("{header}\n{text}"), SHARED_MODE);
-    }
-    write(file, text, SHARED_MODE)
-}
-
-fn write(file: &Path, text: &str, mode: u32) -> Result<(), Failure> {
-    let written = create_parent(file).and_then(|()| write_atomically(file, text.as_bytes(), mode));
-    written.map_err(|error| cannot_write(file, &error))
 }

@@ -34,6 +34,7 @@ mod shell;
 pub mod ssh;
 mod start;
 mod stop;
+mod submission_folder;
 mod submit;
 mod timeline;
 mod tour;

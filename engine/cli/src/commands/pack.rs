@@ -7,7 +7,7 @@ use labkit_course::{LabEntry, LabFolder};
 use labkit_course_files::{EmbeddedFiles, OpenCourse, course_files, report_withheld, require_submissions};
 use labkit_handout::{Handout, Packed, only_exam, pack};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::write_file;
+use labkit_storage::files::create_files;
 use labkit_text::{Text, text};
 use serde::Serialize;
 
@@ -65,10 +65,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     let handout =
         if arguments.exam { Handout::Exam { minutes: arguments.minutes } } else { Handout::Practice };
     let Packed { files, left_out } = pack(source.as_ref(), &open_course.loaded, &chosen, handout)?;
-    for (path, bytes) in &files.0 {
-        write_file(&out.join("labs").join(path), bytes)?;
-    }
-    let schemas = super::schema::write_all(&out.join("schemas"))?;
+    let labs = files.0.into_iter().map(|(path, bytes)| (Path::new("labs").join(path), bytes));
+    let files: labkit_files::Files = labs.chain(super::schema::in_subfolder()).collect();
+    create_files(out, &files)?;
     for warning in handout.warnings(&open_course.loaded.course, &chosen, &EmbeddedFiles::course()) {
         screen.warn(warning);
     }
@@ -76,7 +75,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         screen.print_json(&JsonOutput {
             out,
             labs: chosen.iter().map(|lab| lab.name()).collect(),
-            files: files.0.len() + schemas.len(),
+            files: files.len(),
             left_out: &left_out,
             withheld: withheld.iter().map(LabEntry::name).collect(),
         });

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_commands::arguments::LabSelector;
-use labkit_commands::submit;
+use labkit_commands::{Existing, submit};
 use labkit_course::{MemoryFiles, manifest_files};
 use labkit_course_files::{FolderFiles, read_lab};
 use labkit_lint::own_submission::{Role, extract_sources, warnings};
@@ -20,8 +20,7 @@ use labkit_storage::running::select_lab;
 use labkit_text::{Text, text};
 use serde::Serialize;
 
-use super::draft;
-use super::host::write_submission;
+use super::{draft, submission_folder};
 use crate::arguments::Global;
 use crate::control::ask;
 use crate::course;
@@ -93,10 +92,11 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     }
     role.check_points(&recorded.report)?;
     let mut submission = recorded.submission.clone();
-    for (file, source) in extract_sources(&mut submission, &lab.lab) {
-        write_submission(&path.with_file_name(file), &source)?;
-    }
-    write_submission(&path, &to_compact_yaml(&submission))?;
+    let mut texts = extract_sources(&mut submission, &lab.lab);
+    texts.insert(submit::FILE.to_owned(), to_compact_yaml(&submission));
+    let folder = folder.join(&target);
+    let existing = if arguments.force { Existing::Replace } else { Existing::Refuse };
+    submission_folder::write(screen, &folder, &submission_folder::files(&folder, texts), existing)?;
     print(screen, &path, &recorded, &warnings);
     Ok(Exit::Passed)
 }

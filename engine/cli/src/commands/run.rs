@@ -1,6 +1,5 @@
 //! `labkit run`: grades a submission for each lab, in virtual time or on a real cluster, and prints the reports.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -8,6 +7,7 @@ use labkit_cluster_runs::LabOnClusters;
 use labkit_course::Submission;
 use labkit_course::variants::starting_seed;
 use labkit_course_files::{SelectedLab, is_authors, read_submission, require_submissions};
+use labkit_files::Access;
 use labkit_grader::Assignment;
 use labkit_handout::require_checks;
 use labkit_live::BestScore;
@@ -15,7 +15,7 @@ use labkit_real_cluster::require_portable_steps;
 use labkit_replay::{GradeOptions, Grading, Keep, RunHistory, grade};
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::{cannot_write, write_atomically};
+use labkit_storage::files::cannot_write;
 use labkit_storage::{last_run, progress};
 use labkit_text::text;
 
@@ -272,12 +272,8 @@ fn show(screen: &Screen, arguments: &RunArguments, reports: &[Report]) -> Result
     Ok(())
 }
 
-/// Writes a file atomically. Special files such as /dev/stdout are written directly.
 fn write(file: &Path, text: &str) -> Result<(), Failure> {
-    let is_plain = fs::symlink_metadata(file).map_or(true, |metadata| metadata.is_file());
-    let written =
-        if is_plain { write_atomically(file, text.as_bytes(), 0o666) } else { fs::write(file, text) };
-    written.map_err(|error| cannot_write(file, &error))
+    labkit_files::replace(file, text, Access::Usual).map_err(|error| cannot_write(file, &error))
 }
 
 /// Formats one report as a document, and several as a list.

@@ -4,12 +4,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use labkit_course::schema::{schema_text, schemas};
 use labkit_course_files::course_above;
 use labkit_draft::template::schema_line;
+use labkit_files::{Files, replace_files};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::write_file;
+use labkit_storage::files::folder_failure;
+use labkit_storage::replaced;
 use labkit_text::text;
 use serde::Serialize;
+use serde_json::Value;
 
 use crate::arguments::Global;
 use crate::course;
@@ -34,12 +38,14 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Out
         Some(out) => out.clone(),
         None => default_folder(global)?,
     };
-    let mut stale = files(&folder);
-    stale.retain(|(path, text)| fs::read_to_string(path).ok().as_ref() != Some(text));
+    let mut stale = files();
+    stale.retain(|name, content| fs::read(folder.join(name)).ok().as_ref() != Some(content));
     if !arguments.check {
-        stale.iter().try_for_each(|(path, text)| write_file(path, text))?;
+        let old = earlier_schemas(&folder, &stale);
+        replaced::keep_changed(screen, &folder, &old, &stale)?;
+        replace_files(&folder, &old, &stale).map_err(folder_failure)?;
     }
-    let names: Vec<String> = stale.iter().map(|(path, _)| path.display().to_string()).collect();
+    let names: Vec<String> = stale.keys().map(|name| folder.join(name).display().to_string()).collect();
     let list = names.join(", ");
     let folder = folder.display();
     if arguments.check && !names.is_empty() {
@@ -56,18 +62,28 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Out
     Ok(Exit::Passed)
 }
 
-/// Writes the schemas into a folder, and returns their paths.
-pub(super) fn write_all(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-    files(folder).into_iter().map(|(path, text)| write_file(&path, text).map(|()| path)).collect()
+/// Returns the schemas, by the names of their files.
+fn files() -> Files {
+    schemas().iter().map(|(name, schema)| (name.into(), schema_text(schema).into_bytes())).collect()
 }
 
-/// Returns the path and the text of each schema.
-fn files(folder: &Path) -> Vec<(PathBuf, String)> {
-    let schemas = labkit_course::schema::schemas();
-    schemas
-        .iter()
-        .map(|(name, schema)| (folder.join(name), labkit_course::schema::schema_text(schema)))
-        .collect()
+/// Returns the schemas as the files of a course's `schemas/`.
+pub(super) fn in_subfolder() -> impl Iterator<Item = (PathBuf, Vec<u8>)> {
+    files().into_iter().map(|(name, content)| (Path::new("schemas").join(name), content))
+}
+
+/// Reads the files that are other versions of these schemas. A file with another title is someone else's.
+fn earlier_schemas(folder: &Path, schemas: &Files) -> Files {
+    let title = |content: &[u8]| serde_json::from_slice::<Value>(content).ok()?.get("title").cloned();
+    let mut earlier = Files::new();
+    for (name, schema) in schemas {
+        if let Ok(content) = fs::read(folder.join(name))
+            && title(&content) == title(schema)
+        {
+            earlier.insert(name.clone(), content);
+        }
+    }
+    earlier
 }
 
 /// Returns the schemas/ of the course. Without a course, returns the one beside the current lab, or in the current

@@ -10,9 +10,10 @@ use labkit_commands::arguments::LabSelector;
 use labkit_commands::student::is_same_id;
 use labkit_commands::submit::{self, SubmitArguments};
 use labkit_course_files::Outline;
+use labkit_files::Access;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::{cannot_write, create_parent, write_atomically};
+use labkit_storage::files::{cannot_write, create_parent};
 use labkit_storage::running::select_lab;
 use labkit_storage::unfinished::select_ended;
 use labkit_storage::{BestWork, CourseKey, Owner, SavedWork, State, progress};
@@ -130,7 +131,11 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
         return Err(submit::already_exists(&file));
     }
     let exports = chosen.iter().map(|work| work.export(student.as_deref())).collect::<Result<Vec<_>, _>>()?;
-    write_zip(&path, &exports).map_err(|error| cannot_write(&path, &error))?;
+    let zip = zipped(&exports).map_err(|error| cannot_write(&path, &error))?;
+    let write = if arguments.force { labkit_files::replace } else { labkit_files::create };
+    create_parent(&path)
+        .and_then(|()| write(&path, zip, Access::Usual))
+        .map_err(|error| cannot_write(&path, &error))?;
     print_packed(screen, &file, &chosen, student.as_deref());
     warn_about_ids(screen, &chosen, student.as_deref());
     let folders: Vec<_> = chosen.into_iter().map(|work| work.saved).collect();
@@ -204,13 +209,11 @@ fn find_best_work<'a>(screen: &Screen, course: &'a Outline) -> Result<Vec<BestWo
     Ok(chosen)
 }
 
-fn write_zip(path: &Path, files: &[(String, String)]) -> io::Result<()> {
+fn zipped(files: &[(String, String)]) -> io::Result<Vec<u8>> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in files {
         zip.start_file(name, SimpleFileOptions::default())?;
         zip.write_all(content.as_bytes())?;
     }
-    let bytes = zip.finish()?.into_inner();
-    create_parent(path)?;
-    write_atomically(path, &bytes, 0o666)
+    Ok(zip.finish()?.into_inner())
 }

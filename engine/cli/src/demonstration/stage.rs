@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use labkit_course::files_below;
 use labkit_course_files::{FolderFiles, read_lab};
 use labkit_draft::{Demonstration, LabFiles, Plan};
+use labkit_files::{Access, NewFolder};
 use labkit_lint::observed_steps;
 use labkit_live::Snapshot;
 use labkit_screen::{Failure, Screen};
@@ -108,7 +109,7 @@ impl Stage {
 
     fn write_lab(&self) -> Result<(), Failure> {
         for (name, content) in self.plan.stage_files() {
-            write_file(&self.lab_folder().join(name), content)?;
+            write_file(&self.lab_folder().join(name), content, Access::Usual)?;
         }
         self.save()
     }
@@ -117,6 +118,7 @@ impl Stage {
         write_file(
             &self.folder.join(FILE),
             serde_json::to_vec_pretty(&self.plan).expect("the plan is plain data"),
+            Access::Usual,
         )
     }
 
@@ -161,10 +163,13 @@ impl Stage {
 
     fn replace_folder(&self, name: &str, files: &LabFiles) -> Result<(), Failure> {
         let folder = self.folder.join(name);
-        if folder.exists() {
-            fs::remove_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
-        }
-        files.iter().try_for_each(|(path, content)| write_file(&folder.join(path), content))
+        let files = files.iter().map(|(path, content)| (PathBuf::from(path), content.clone())).collect();
+        let replace = || {
+            let new = NewFolder::beside(&folder)?;
+            new.write(&files)?;
+            new.replace()
+        };
+        replace().map_err(|error| cannot_write(&folder, &error))
     }
 }
 

@@ -33,12 +33,6 @@ fn the_book_is_built_and_its_path_printed() {
     let built = home.run(&["book", "build", "--out", "site", "--course", "notes"]).exits_with(0);
     built.out_has(&["site/index.html", "Two replicas", "no engine"]);
     assert!(home.path().join("site/en/labs/two-replicas/index.html").is_file());
-
-    home.write("mine/thesis.txt", "years of work");
-    home.run(&["book", "build", "--out", "mine", "--course", "notes"])
-        .exits_with(2)
-        .err_has(&["mine", "--out"]);
-    assert!(home.path().join("mine/thesis.txt").exists());
 }
 
 #[test]

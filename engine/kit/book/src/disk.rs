@@ -1,4 +1,4 @@
-//! Reads and writes the files of a book, with errors that name the path.
+//! Reads a book's sources and writes into its temporary folder, with errors that name the path.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};

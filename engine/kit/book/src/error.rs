@@ -1,8 +1,8 @@
 //! Errors that authors of a book may see.
 
 use std::fmt;
-use std::path::PathBuf;
 
+use labkit_files::FolderError;
 use labkit_text::{Text, text};
 
 /// An error while building a book.
@@ -10,7 +10,7 @@ use labkit_text::{Text, text};
 pub enum BookError {
     /// The directives of all chapters that cannot be expanded, each as `FILE:LINE: MESSAGE`.
     Directives(Vec<Text>),
-    NotABook(PathBuf),
+    Output(FolderError),
     Files(Text),
     MdBook(anyhow::Error),
     UnsupportedMdBook(String),
@@ -21,9 +21,7 @@ impl BookError {
     pub fn message(&self) -> Text {
         match self {
             BookError::Directives(errors) => Text::joined(errors, "\n"),
-            BookError::NotABook(path) => {
-                text!("{path} is not a labkit book; choose an empty or new folder", path = path.display())
-            }
+            BookError::Output(error) => error.message(),
             BookError::Files(message) => message.clone(),
             BookError::MdBook(error) => format!("mdBook: {error:#}").into(),
             BookError::UnsupportedMdBook(version) => {

@@ -63,6 +63,7 @@ pub use assets::has_theme;
 pub use error::BookError;
 pub use playable::Engine;
 pub use preprocess::{root, supports};
+pub use site::FILE_LIST;
 
 /// The readers of a book.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -108,7 +109,7 @@ pub struct ReferenceRun {
     pub excerpt: Arc<Excerpt>,
 }
 
-/// Builds the book in all languages of the course. It is written next to `out` and moved there when it is complete.
+/// Builds the book in all languages of the course. In `out`, it changes only files that labkit wrote.
 /// Returns the start page, which links to all languages.
 pub fn build(options: BuildOptions<'_>) -> Result<PathBuf, BookError> {
     let BuildOptions { course, files, runs, .. } = &options;

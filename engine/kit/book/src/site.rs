@@ -1,9 +1,11 @@
 //! Writes the book to disk: one folder per language, shared files, and a start page with links to the languages. The
-//! new book is written next to the old one and then replaces it, so that readers never see an incomplete book.
+//! book is built in a temporary folder, so the output folder changes only once the book is complete.
 
-use std::fs;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use labkit_files::{OutputFolder, read_files};
 use mdbook_driver::MDBook;
 use mdbook_driver::config::Config;
 use mdbook_preprocessor::book::Book;
@@ -22,8 +24,8 @@ use crate::{assets, custom_course, redirects, search};
 /// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
 const PREPROCESSOR: &str = "labkit";
 
-/// File that marks a folder as a book. Other folders are never replaced.
-const MARKER: &str = ".labkit-book";
+/// The list of the files that labkit wrote into the folder of a book.
+pub const FILE_LIST: &str = ".labkit-book.sha256";
 
 /// Builds the book in `out` from the chapters in `root`, and returns its start page.
 pub(crate) fn build(
@@ -33,24 +35,15 @@ pub(crate) fn build(
     engine: Option<&Engine>,
 ) -> Result<PathBuf, BookError> {
     let out = std::path::absolute(out).map_err(cannot_write(out))?;
-    check_output_folder(&out)?;
-    let folder = out.parent().unwrap_or(&out).to_owned();
-    let name = out.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let fresh = folder.join(format!(".{name}.new"));
-    let old = folder.join(format!(".{name}.old"));
-    remove(&fresh)?;
-    remove(&old)?;
-    fs::create_dir_all(fresh.join("assets")).map_err(cannot_write(&fresh))?;
-    let written = write(root, &fresh, languages).and_then(|()| playable::write(&fresh, engine));
-    if let Err(error) = written {
-        remove(&fresh)?;
-        return Err(error);
-    }
-    if out.exists() {
-        fs::rename(&out, &old).map_err(cannot_write(&out))?;
-    }
-    fs::rename(&fresh, &out).map_err(cannot_write(&out))?;
-    remove(&old)?;
+    // Only its owner can enter it, because the book may have solutions.
+    let temporary =
+        tempfile::Builder::new().prefix("labkit-site-").permissions(Permissions::from_mode(0o700)).tempdir();
+    let temporary = temporary.map_err(cannot_write(&std::env::temp_dir()))?;
+    let fresh = temporary.path();
+    write(root, fresh, languages)?;
+    playable::write(fresh, engine)?;
+    let files = read_files(fresh).map_err(BookError::Output)?;
+    OutputFolder::new(&out, FILE_LIST).write(&files).map_err(BookError::Output)?;
     Ok(out.join("index.html"))
 }
 
@@ -87,8 +80,7 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
         write_file(&path, &bytes)?;
     }
     assets::write(root, fresh, &languages)?;
-    write_start_page(fresh, &title, &languages)?;
-    write_file(&fresh.join(MARKER), b"")
+    write_start_page(fresh, &title, &languages)
 }
 
 /// The data for the template `index`.
@@ -195,12 +187,6 @@ impl Preprocessor for InProcess {
     }
 }
 
-/// Refuses to replace a folder that is not a book.
-fn check_output_folder(out: &Path) -> Result<(), BookError> {
-    let is_empty = fs::read_dir(out).map_or(!out.exists(), |mut entries| entries.next().is_none());
-    if is_empty || out.join(MARKER).exists() { Ok(()) } else { Err(BookError::NotABook(out.to_owned())) }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -225,11 +211,9 @@ mod tests {
     fn the_book_replaces_the_old_one_and_has_all_pages_and_no_broken_links() {
         let folder = tempfile::tempdir().unwrap();
         let out = folder.path().join("book");
-        for old in [MARKER, "en/stale.html"] {
-            write_file(&out.join(old), b"").unwrap();
-        }
+        OutputFolder::new(&out, FILE_LIST).write(&[("en/stale.html".into(), Vec::new())].into()).unwrap();
         assert!(built(&out).unwrap().is_file());
-        assert!(out.join(MARKER).is_file() && !out.join("en/stale.html").exists());
+        assert!(!out.join("en/stale.html").exists());
         assert_eq!(pages(&out.join("en")), pages(&out.join("ko")), "both languages have the same pages");
         assert!(out.join("ko/labs/session-2/kill-the-leader/index.html").is_file());
         for tag in ["en", "ko"] {
@@ -320,14 +304,6 @@ mod tests {
             }
         }
         assert_eq!(broken, Vec::<String>::new());
-    }
-
-    #[test]
-    fn other_folders_are_not_replaced() {
-        let folder = tempfile::tempdir().unwrap();
-        fs::write(folder.path().join("thesis.tex"), "years of work").unwrap();
-        assert!(matches!(built(folder.path()), Err(BookError::NotABook(_))));
-        assert!(folder.path().join("thesis.tex").exists());
     }
 
     #[test]

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io::ErrorKind;
 
+use labkit_files::Access;
 use labkit_screen::Failure;
-use labkit_storage::files::{cannot_read, cannot_write, lock, write_atomically};
+use labkit_storage::files::{cannot_read, cannot_write, lock, write_file};
 use labkit_storage::progress::remembered_student;
 use labkit_storage::{CourseKey, State, Student};
 use labkit_text::text;
@@ -41,7 +42,7 @@ pub fn change(edit: impl FnOnce(&mut Vec<Membership>)) -> Result<(), Failure> {
     let mut memberships = all()?;
     edit(&mut memberships);
     let bytes = serde_json::to_vec_pretty(&memberships).expect("its paths are in UTF-8");
-    write_atomically(&file, &bytes, 0o600).map_err(|error| cannot_write(&file, &error))
+    write_file(&file, bytes, Access::Private)
 }
 
 /// Changes the stored membership in the class of a course, if there is one.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use async_trait::async_trait;
 use labkit_live::protocol::Client;
 use labkit_live::protocol::replies::{HistoryView, Status};
-use labkit_screen::Failure;
+use labkit_screen::{Failure, Screen};
 use labkit_text::Text;
 
 use super::status::Scores;
@@ -70,6 +70,19 @@ pub trait Store: Send + Sync {
     /// Writes a file that only the student may read, and creates its folder.
     fn write_private(&self, file: &Path, text: &str) -> Result<(), Failure>;
 
-    /// Writes a file that the student will submit, and creates its folder.
-    fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure>;
+    /// Writes the files that the student will submit, each a name and a text, and creates their folder.
+    fn write_submission(
+        &self,
+        screen: &Screen,
+        folder: &Path,
+        files: &[(String, String)],
+        existing: Existing,
+    ) -> Result<(), Failure>;
+}
+
+/// What happens if a file exists with other content.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Existing {
+    Refuse,
+    Replace,
 }

@@ -50,5 +50,5 @@ pub mod why;
 mod wrapping;
 
 pub use help::guesses::keyboard_advice;
-pub use host::{CommandHost, Store};
+pub use host::{CommandHost, Existing, Store};
 pub use list::{HostCommand, LabCommand, run};

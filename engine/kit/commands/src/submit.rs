@@ -12,7 +12,7 @@ use labkit_text::text;
 
 use super::check::lost_points;
 use crate::arguments::LabSelector;
-use crate::host::Store;
+use crate::host::{Existing, Store};
 
 /// The name of a submission's main file.
 pub const FILE: &str = "submission.yaml";
@@ -55,9 +55,8 @@ pub async fn run(
     } else {
         lab.ask(requests::Submit {}).await?
     };
-    for (name, text) in &submitted.files {
-        store.write_submission(&folder.join(name), text)?;
-    }
+    let existing = if arguments.force { Existing::Replace } else { Existing::Refuse };
+    store.write_submission(screen, folder, &submitted.files, existing)?;
     print(screen, &submitted, out.map(Path::to_string_lossy).as_deref(), &file.to_string_lossy());
     if submitted.exam.is_some_and(|exam| !exam.is_practice) && !screen.json && !store.has_class() {
         screen.print_prose(text!("Send the file to your instructor, who will grade it."));

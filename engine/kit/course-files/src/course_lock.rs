@@ -1,19 +1,15 @@
 //! Keeps `course.lock`, and says which of the built-in labs that a course refers to have changed since it was written.
 
-use std::fs;
-use std::io::ErrorKind;
 use std::path::Path;
 
 use labkit_course::{Lock, load_course_file};
+use labkit_files::{Access, EditableFile, Replacement};
 use labkit_screen::Screen;
-use labkit_storage::files::{cannot_write, write_atomically};
+use labkit_storage::files::{cannot_read, cannot_write};
 use labkit_text::text;
 
 use crate::embedded::built_in_course;
 use crate::folder_files::FolderFiles;
-
-/// The permissions of an ordinary file, before the umask.
-const FILE_MODE: u32 = 0o666;
 
 /// How [`compare`] treats the labs that have changed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,7 +27,11 @@ pub fn compare(screen: &Screen, folder: &Path, on_change: OnChange) {
     let Ok(course) = load_course_file(&FolderFiles::new(folder)) else { return };
     let current = Lock::of(&course, &built_in_course());
     let path = folder.join(Lock::FILE);
-    let recorded = read_lock(&path);
+    let mut file = match EditableFile::read(&path) {
+        Ok(file) => file,
+        Err(error) => return screen.warn(cannot_read(&path, &error).message),
+    };
+    let recorded = parse_lock(&file);
     let updated = match (on_change, &recorded) {
         (OnChange::Accept, _) => current,
         (OnChange::Report, Some(recorded)) => {
@@ -44,17 +44,25 @@ pub fn compare(screen: &Screen, folder: &Path, on_change: OnChange) {
             return;
         }
     };
-    if recorded.as_ref() != Some(&updated) {
-        write_lock(screen, &path, &updated);
+    if recorded.as_ref() == Some(&updated) {
+        return;
+    }
+    match file.replace(updated.to_yaml(), Access::Usual) {
+        Ok(Replacement::Done) if screen.json => {}
+        Ok(Replacement::Done) => {
+            let shown = path.display();
+            screen.print_prose(text!("Recorded the versions of the built-in labs in {shown}."));
+        }
+        Ok(Replacement::ChangedMeanwhile) => compare(screen, folder, on_change),
+        Err(error) => screen.warn(cannot_write(&path, &error).message),
     }
 }
 
-/// Reads the lock file. A missing one is empty, and a damaged or unreadable one gives `None`.
-fn read_lock(path: &Path) -> Option<Lock> {
-    match fs::read_to_string(path) {
-        Ok(text) => Lock::parse(&text),
-        Err(error) if error.kind() == ErrorKind::NotFound => Some(Lock::default()),
-        Err(_) => None,
+/// A missing file is empty, and a damaged one gives `None`.
+fn parse_lock(file: &EditableFile) -> Option<Lock> {
+    match file.content() {
+        Some(content) => Lock::parse(str::from_utf8(content).ok()?),
+        None => Some(Lock::default()),
     }
 }
 
@@ -65,14 +73,5 @@ fn report_changes(screen: &Screen, current: &Lock, recorded: &Lock) {
     }
     if !changes.is_empty() {
         screen.print_error(text!("Review these labs, and then run labkit lint --accept."));
-    }
-}
-
-fn write_lock(screen: &Screen, path: &Path, lock: &Lock) {
-    if let Err(error) = write_atomically(path, lock.to_yaml().as_bytes(), FILE_MODE) {
-        screen.warn(cannot_write(path, &error).message);
-    } else if !screen.json {
-        let shown = path.display();
-        screen.print_prose(text!("Recorded the versions of the built-in labs in {shown}."));
     }
 }

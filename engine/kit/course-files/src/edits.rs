@@ -74,12 +74,17 @@ fn files_below(folder: &Path) -> Vec<(PathBuf, Metadata)> {
             let Ok(metadata) = entry.metadata() else { continue };
             if !metadata.is_dir() {
                 files.push((path, metadata));
-            } else if !OUTPUT_FOLDERS.contains(&&*name) && !path.join(".labkit-book").exists() {
+            } else if !OUTPUT_FOLDERS.contains(&&*name) && !is_book(&path) {
                 folders.push(path);
             }
         }
     }
     files
+}
+
+/// Whether a book was built in a folder, by this release or an earlier one.
+fn is_book(folder: &Path) -> bool {
+    [".labkit-book.sha256", ".labkit-book"].iter().any(|name| folder.join(name).exists())
 }
 
 #[cfg(test)]
@@ -91,7 +96,8 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let changes = |name: &str| {
             let before = Stamp::of(folder.path());
-            labkit_storage::files::write_file(&folder.path().join(name), "text").unwrap();
+            labkit_storage::files::write_file(&folder.path().join(name), "text", labkit_files::Access::Usual)
+                .unwrap();
             Stamp::of(folder.path()) != before
         };
         assert!(

@@ -3,30 +3,32 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Cursor, ErrorKind, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use labkit_files::{Files, OutputFolder, is_vacant};
 use labkit_notation::FILE_BYTES_MAX;
 use labkit_screen::{Failure, Screen};
 use labkit_sim::seed::fnv1a;
-use labkit_storage::files::write_file;
+use labkit_storage::files::folder_failure;
 use labkit_text::{Text, text};
 use zip::ZipArchive;
 
-/// The file with the digest of each file as it was unpacked.
-const DIGESTS: &str = ".labkit-handout";
+/// The list of the files as they were unpacked.
+const FILE_LIST: &str = ".labkit-handout.sha256";
+/// The list of release 0.3.0 and earlier ones: JSON with the FNV-1a hash of each file.
+const EARLIER_LIST: &str = ".labkit-handout";
 const FILES_MAX: usize = 10_000;
 /// Maximum size of all files together, in bytes.
 const TOTAL_MAX: usize = 128 << 20;
 
 /// Whether `labkit join` has made a folder.
 pub(crate) fn is_unpacked(folder: &Path) -> bool {
-    folder.join(DIGESTS).is_file()
+    folder.join(FILE_LIST).is_file() || folder.join(EARLIER_LIST).is_file()
 }
 
 /// Fails if the folder has files, but no handout.
 pub fn require_free(folder: &Path) -> Result<(), Failure> {
-    let is_empty = fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_none());
-    if !folder.exists() || is_empty || is_unpacked(folder) {
+    if is_vacant(folder) || is_unpacked(folder) {
         return Ok(());
     }
     Err(Failure::usage(text!("{shown} already exists", shown = folder.display()))
@@ -39,68 +41,37 @@ pub fn unpack(screen: &Screen, archive: Vec<u8>, folder: &Path) -> Result<(), Fa
         Failure::failed(text!("cannot use the handout: {error}", error = Text::of_io_error(&error)))
             .next(text!("tell your instructor"))
     })?;
-    let earlier = read_digests(folder);
-    // An interrupted first attempt must not leave a folder that is refused.
-    if earlier.is_empty() {
-        write_file(&folder.join(DIGESTS), "{}")?;
+    let mut output = OutputFolder::new(folder, FILE_LIST);
+    adopt_earlier_files(&mut output, folder, &files);
+    for path in output.write_around_conflicts(&files).map_err(folder_failure)? {
+        let file = path.display();
+        screen.warn(text!("{file} is not updated, because you have changed it; to get the new version, delete it and run labkit join --update"));
     }
-    let mut digests = earlier.clone();
-    for (name, bytes) in files {
-        let path = folder.join(&name);
-        let digest = fnv1a(&bytes);
-        match Update::decide(&path, earlier.get(&name).copied(), digest) {
-            Update::Unneeded => {}
-            Update::Write => write_file(&path, bytes)?,
-            Update::Conflict => {
-                let file = path.display();
-                screen.warn(text!("{file} is not updated, because you have changed it; to get the new version, delete it and run labkit join --update"));
-                continue;
-            }
-        }
-        digests.insert(name, digest);
-    }
-    write_file(&folder.join(DIGESTS), serde_json::to_vec(&digests).expect("digests are plain data"))
+    Ok(())
 }
 
-/// What happens to one file of a handout.
-enum Update {
-    /// The file is up to date, or only the student has changed it.
-    Unneeded,
-    Write,
-    /// Both the student and the instructor have changed it.
-    Conflict,
-}
-
-impl Update {
-    /// Compares a file on the disk with its digests in the previous handout and in the new one.
-    fn decide(path: &Path, old: Option<u64>, new: u64) -> Update {
-        // If the file is unreadable instead of missing, the write reports what is wrong with it.
-        let Ok(bytes) = fs::read(path) else { return Update::Write };
-        let on_disk = fnv1a(&bytes);
-        if on_disk == new || old == Some(new) {
-            Update::Unneeded
-        } else if old == Some(on_disk) {
-            Update::Write
-        } else {
-            Update::Conflict
+/// Converts [`EARLIER_LIST`]. Losing it is harmless: every file that differs then counts as changed.
+fn adopt_earlier_files(output: &mut OutputFolder, folder: &Path, new: &Files) {
+    let Ok(json) = fs::read(folder.join(EARLIER_LIST)) else { return };
+    output.adopt(Path::new(EARLIER_LIST), &json);
+    let digests: BTreeMap<PathBuf, u64> = serde_json::from_slice(&json).unwrap_or_default();
+    for (name, digest) in digests {
+        // If the student has changed a file, the new handout may still have its earlier content.
+        let on_disk = fs::read(folder.join(&name)).ok();
+        if let Some(content) = on_disk.iter().chain(new.get(&name)).find(|content| fnv1a(content) == digest) {
+            output.adopt(&name, content);
         }
     }
-}
-
-/// Reads the digests of the previous handout. Losing them is harmless: every file that differs then counts as changed.
-fn read_digests(folder: &Path) -> BTreeMap<String, u64> {
-    let json = fs::read(folder.join(DIGESTS)).unwrap_or_default();
-    serde_json::from_slice(&json).unwrap_or_default()
 }
 
 /// Returns the files of a ZIP archive by their paths. Fails if it is too large or has an unsafe path.
-fn read(archive: Vec<u8>) -> io::Result<BTreeMap<String, Vec<u8>>> {
+fn read(archive: Vec<u8>) -> io::Result<Files> {
     let too_large = || text!("it is too large").into_io_error(ErrorKind::FileTooLarge);
     let mut zip = ZipArchive::new(Cursor::new(archive))?;
     if zip.len() > FILES_MAX {
         return Err(too_large());
     }
-    let mut files = BTreeMap::new();
+    let mut files = Files::new();
     let mut total = 0;
     for index in 0..zip.len() {
         let entry = zip.by_index(index)?;
@@ -119,7 +90,7 @@ fn read(archive: Vec<u8>) -> io::Result<BTreeMap<String, Vec<u8>>> {
         if bytes.len() > FILE_BYTES_MAX || total > TOTAL_MAX {
             return Err(too_large());
         }
-        files.insert(name, bytes);
+        files.insert(name.into(), bytes);
     }
     Ok(files)
 }
@@ -173,5 +144,22 @@ mod tests {
         unpack(&screen, archive(&[("a", "2"), ("b", "2"), ("c", "2")]), folder.path()).unwrap();
         let texts = ["a", "b", "c"].map(|name| fs::read_to_string(folder.path().join(name)).unwrap());
         assert_eq!(texts, ["2", "mine", "2"]);
+    }
+
+    #[test]
+    fn the_folder_of_an_earlier_release_is_updated() {
+        let folder = tempfile::tempdir().unwrap();
+        let screen = Screen::new(Arc::new(Silent), Language::En);
+        for (name, text) in [("a", "1"), ("b", "mine"), ("withdrawn", "1"), ("notes", "mine")] {
+            fs::write(folder.path().join(name), text).unwrap();
+        }
+        let list = serde_json::json!({"a": fnv1a(b"1"), "b": fnv1a(b"1"), "withdrawn": fnv1a(b"1")});
+        fs::write(folder.path().join(EARLIER_LIST), list.to_string()).unwrap();
+        require_free(folder.path()).unwrap();
+        unpack(&screen, archive(&[("a", "2"), ("b", "2")]), folder.path()).unwrap();
+        let mut found = labkit_files::read_files(folder.path()).unwrap();
+        found.remove(Path::new(FILE_LIST)).unwrap();
+        let expected = [("a", "2"), ("b", "mine"), ("notes", "mine")];
+        assert_eq!(found, Files::from(expected.map(|(name, text)| (name.into(), text.into()))));
     }
 }

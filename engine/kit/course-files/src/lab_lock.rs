@@ -4,9 +4,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{LabFolder, LabLock, parse_lab};
+use labkit_files::{Access, EditableFile, Replacement};
 use labkit_notation::document::{decode, suggestion};
 use labkit_screen::Failure;
-use labkit_storage::files::{cannot_read, write_file};
+use labkit_storage::files::{cannot_read, cannot_write};
 use labkit_text::text;
 
 use crate::folder_files::FolderFiles;
@@ -20,12 +21,12 @@ struct EarlierVersion {
     digest: Option<u64>,
 }
 
-/// Lets submissions for the `earlier` version pass the `waived` checks of the lab in `folder`. Without such checks, lets its
+/// Lets submissions for the earlier version in `source` pass the `waived` checks of the lab in `folder`. Without such checks, lets its
 /// saved work keep its results. Returns the path of the lock file.
-pub fn record(folder: &Path, earlier: &Path, waived: &[String]) -> Result<PathBuf, Failure> {
+pub fn record(folder: &Path, source: &Path, waived: &[String]) -> Result<PathBuf, Failure> {
     let lab = read_lab(folder)?;
-    let shown = earlier.display();
-    let earlier = read_version(earlier)?;
+    let shown = source.display();
+    let earlier = read_version(source)?;
     if earlier.lab != lab.name() {
         let message = text!(
             "{file} belongs to the lab {own}, not to {name}",
@@ -43,6 +44,8 @@ pub fn record(folder: &Path, earlier: &Path, waived: &[String]) -> Result<PathBu
     if is_current {
         return Err(Failure::usage(text!("{shown} has the current version of the lab, not an earlier one")));
     }
+    let path = folder.join(LabLock::FILE);
+    let mut file = EditableFile::read(&path).map_err(|error| cannot_read(&path, &error))?;
     let mut lock = LabLock::load(&FolderFiles::new(folder), "").map_err(Failure::diagnostics)?;
     for check in waived {
         require_check(&lab, check)?;
@@ -55,9 +58,10 @@ pub fn record(folder: &Path, earlier: &Path, waived: &[String]) -> Result<PathBu
         };
         lock.add_digest(digest);
     }
-    let path = folder.join(LabLock::FILE);
-    write_file(&path, lock.to_yaml())?;
-    Ok(path)
+    match file.replace(lock.to_yaml(), Access::Usual).map_err(|error| cannot_write(&path, &error))? {
+        Replacement::Done => Ok(path),
+        Replacement::ChangedMeanwhile => record(folder, source, waived),
+    }
 }
 
 /// Reads the folder of a lab, or a submission.

@@ -4,10 +4,11 @@
 use std::fs;
 use std::path::PathBuf;
 
+use labkit_files::{Access, replace};
 use labkit_screen::Failure;
 use serde::{Deserialize, Serialize};
 
-use crate::files::{PRIVATE_FILE, cannot_write, write_atomically};
+use crate::files::cannot_write;
 use crate::lab_state::LabState;
 use crate::state::State;
 
@@ -33,7 +34,7 @@ impl LabState {
         let path = self.cluster_record_file();
         let bytes = serde_json::to_vec(record).map_err(std::io::Error::other);
         bytes
-            .and_then(|bytes| write_atomically(&path, &bytes, PRIVATE_FILE))
+            .and_then(|bytes| replace(&path, bytes, Access::Private))
             .map_err(|error| cannot_write(&path, &error))
     }
 

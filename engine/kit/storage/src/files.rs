@@ -1,10 +1,11 @@
-//! Writes and locks files, and describes the errors.
+//! Calls [`labkit_files`] for commands, locks files, and describes the errors.
 
 use std::fs::{self, File, OpenOptions, Permissions};
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use labkit_files::{Access, Files, FolderError};
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use labkit_work::Release;
@@ -18,27 +19,15 @@ pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {
     fs::DirBuilder::new().recursive(true).mode(PRIVATE_FOLDER).create(path)
 }
 
-/// Like [`write_atomically`] for a private file, but returns only once the content is on the disk.
-pub(crate) fn write_durably(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut file = tempfile::NamedTempFile::new_in(path.parent().unwrap_or(Path::new(".")))?;
-    file.write_all(bytes)?;
-    file.as_file().sync_all()?;
-    file.persist(path)?;
-    Ok(())
+/// Replaces a file that only labkit writes, or that the user has named as the output. Creates its folder if necessary.
+pub fn write_file(path: &Path, bytes: impl AsRef<[u8]>, access: Access) -> Result<(), Failure> {
+    let written = create_parent(path).and_then(|()| labkit_files::replace(path, bytes, access));
+    written.map_err(|error| cannot_write(path, &error))
 }
 
-/// Writes a file under a temporary name and renames it, so that nobody reads a part of it. The umask applies to `mode`.
-pub fn write_atomically(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
-    file.write_all(bytes)?;
-    file.persist(path)?;
-    Ok(())
-}
-
-/// Writes a file, and creates its folder if necessary.
-pub fn write_file(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), Failure> {
-    create_parent(path).and_then(|()| fs::write(path, bytes)).map_err(|error| cannot_write(path, &error))
+/// Adds files to a folder, and creates it if necessary. Fails before any change if a file exists with other content.
+pub fn create_files(folder: &Path, files: &Files) -> Result<(), Failure> {
+    labkit_files::create_files(folder, files).map_err(folder_failure)
 }
 
 pub fn create_parent(path: &Path) -> io::Result<()> {
@@ -86,6 +75,17 @@ pub fn cannot_create(path: &Path, error: &io::Error) -> Failure {
     let path = path.display();
     let reason = Text::of_io_error(error);
     write_failure(text!("cannot create {path}: {reason}"), error)
+}
+
+pub fn folder_failure(error: FolderError) -> Failure {
+    let message = error.message();
+    match error {
+        FolderError::Read { .. } => Failure::usage(message),
+        FolderError::Write { error, .. } => write_failure(message, &error),
+        FolderError::Conflicts(_) => {
+            Failure::usage(message).next(text!("move or delete the named files, then try again"))
+        }
+    }
 }
 
 fn write_failure(message: Text, error: &io::Error) -> Failure {

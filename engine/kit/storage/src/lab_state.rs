@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use labkit_course::Mode;
+use labkit_files::{Access, replace};
 use labkit_screen::Failure;
 use serde::{Deserialize, Serialize};
 
@@ -228,7 +229,5 @@ fn write_private(path: &Path, text: &str) -> io::Result<()> {
     if let Some(folder) = path.parent() {
         create_private_folder(folder)?;
     }
-    let mut file =
-        OpenOptions::new().write(true).create(true).truncate(true).mode(PRIVATE_FILE).open(path)?;
-    file.write_all(text.as_bytes())
+    replace(path, text, Access::Private)
 }

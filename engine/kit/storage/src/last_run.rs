@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
+use labkit_files::{Access, replace};
 use labkit_live::protocol::{Client, Request, TypedRequest};
 use labkit_reports::report::Report;
 use labkit_reports::store_history::StoreHistory;
@@ -11,7 +12,7 @@ use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use crate::files::{PRIVATE_FILE, cannot_read, write_atomically};
+use crate::files::cannot_read;
 use crate::state::State;
 
 /// Replaces the stored report and the store's history. Errors are ignored, because the report is only a convenience.
@@ -19,9 +20,9 @@ pub fn store(report: &Report, history: Option<&StoreHistory>) {
     let Ok(state) = State::open() else { return };
     // Without this, a failed write would leave the history of an earlier run beside the new report.
     let _ = store_files(&state).map(fs::remove_file);
-    let _ = write_atomically(&state.last_run_file(), &report.to_compact_json(), PRIVATE_FILE);
+    let _ = replace(&state.last_run_file(), report.to_compact_json(), Access::Private);
     if let Some(history) = history {
-        let _ = write_atomically(&state.last_store_file(), &history.encode(), PRIVATE_FILE);
+        let _ = replace(&state.last_store_file(), history.encode(), Access::Private);
     }
 }
 

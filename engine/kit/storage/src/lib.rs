@@ -8,7 +8,8 @@
 //! - [`SavedExam`]: the practice exam. [`shell_link`]: the lab that a shell is connected to.
 //! - [`progress`]: the student's best scores. [`record`]: their misses and reviews. [`last_run`]: the report of the last run.
 //! - [`CourseKey`] and [`Owner`]: recognize the course that all of these belong to.
-//! - [`files`]: writes and locks files. [`environment`]: variables. [`real_time`]: the machine's clock.
+//! - [`files`]: writes and locks files. [`replaced`]: copies of files that a command has replaced.
+//! - [`environment`]: variables. [`real_time`]: the machine's clock.
 //!
 //! Invariants: the files of a newer release are never changed. Only their owner has access to these folders. This crate
 //! loads no course and contacts no class server.
@@ -26,6 +27,7 @@ mod practice_exam;
 pub mod progress;
 pub mod real_time;
 pub mod record;
+pub mod replaced;
 pub mod running;
 mod saved;
 pub mod shell_link;

@@ -6,6 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_course::MemoryFiles;
+use labkit_files::Access;
 use labkit_practice::PracticeExam;
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
@@ -13,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::course_key::CourseKey;
-use crate::files::{PRIVATE_FILE, cannot_read, cannot_write, create_parent, write_atomically, write_file};
+use crate::files::{cannot_read, cannot_write, write_file};
 use crate::lab_state::LabState;
 use crate::real_time;
 use crate::state::State;
@@ -69,11 +70,7 @@ impl SavedExam {
     }
 
     pub fn save(&self) -> Result<(), Failure> {
-        let file = self.folder.join(FILE);
-        let content = json!(self).to_string();
-        let written =
-            create_parent(&file).and_then(|()| write_atomically(&file, content.as_bytes(), PRIVATE_FILE));
-        written.map_err(|error| cannot_write(&file, &error))
+        write_file(&self.folder.join(FILE), json!(self).to_string(), Access::Private)
     }
 
     /// Makes this exam the last one that has ended.
@@ -114,7 +111,7 @@ impl SavedExam {
         // This file comes last, because it shows that the question has begun.
         files.sort_by_key(|(file, _)| file.ends_with("/lab.yaml"));
         for (file, bytes) in files {
-            write_file(&self.folder.join(file), bytes)?;
+            write_file(&self.folder.join(file), bytes, Access::Usual)?;
         }
         Ok(())
     }

@@ -9,6 +9,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use labkit_files::{Access, replace, set_aside};
 use labkit_live::{BestScore, BestScores};
 use labkit_screen::{Failure, Screen};
 use labkit_text::{Text, text};
@@ -17,9 +18,12 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{cannot_read, cannot_write, check_release, lock, move_aside, write_durably};
+use crate::files::{cannot_read, cannot_write, check_release, lock};
 use crate::real_time;
 use crate::state::State;
+
+/// The ending of a damaged file that is set aside.
+const DAMAGED: &str = "unreadable";
 
 /// Titles of the built-in course in the first release, by course id.
 const LEGACY_TITLES: &[(&str, &str)] = &[("how-kubernetes-works-inside", "How Kubernetes works inside")];
@@ -130,7 +134,7 @@ impl RecordFiles {
 
     /// The path at which a damaged `points.json` is kept.
     fn damaged_points(&self) -> PathBuf {
-        self.points.with_extension("json.unreadable")
+        self.points.with_added_extension(DAMAGED)
     }
 
     fn damage_warning(&self) -> Option<Text> {
@@ -150,9 +154,7 @@ impl RecordFiles {
     fn read_or_set_aside(&self) -> io::Result<Record> {
         match read(&self.points) {
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                let damaged = self.damaged_points();
-                move_aside(&damaged)?;
-                fs::rename(&self.points, damaged)?;
+                set_aside(&self.points, DAMAGED)?;
                 Ok(Record::default())
             }
             result => result,
@@ -171,7 +173,7 @@ impl RecordFiles {
         record.courses.retain(|course| !course.labs.is_empty() || course.student.is_some());
         if record != before {
             record.made_with = Some(Release::current());
-            write_durably(&self.points, serde_json::to_string_pretty(&record)?.as_bytes())?;
+            replace(&self.points, serde_json::to_string_pretty(&record)?, Access::Private)?;
         }
         Ok(labs)
     }

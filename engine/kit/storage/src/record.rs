@@ -7,6 +7,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use labkit_course::Mode;
+use labkit_files::{Access, copy_aside, replace};
 use labkit_practice::PracticeExam;
 use labkit_practice::record::{Event, Record};
 use labkit_screen::{Failure, Screen};
@@ -14,7 +15,7 @@ use labkit_sim::seed::fnv1a;
 use labkit_text::{Text, text};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{PRIVATE_FILE, cannot_write, create_private_folder, lock, move_aside, write_atomically};
+use crate::files::{PRIVATE_FILE, cannot_write, create_private_folder, lock};
 use crate::owner::Owner;
 use crate::progress::best_scores;
 use crate::real_time;
@@ -68,10 +69,8 @@ impl RecordFile {
 
     /// Keeps a copy of the damaged file, and replaces it by its readable lines. Returns the copy.
     fn repair(&self, readable: &Record) -> io::Result<PathBuf> {
-        let copy = self.path.with_extension("jsonl.damaged");
-        move_aside(&copy)?;
-        fs::copy(&self.path, &copy)?;
-        write_atomically(&self.path, readable.to_text().as_bytes(), PRIVATE_FILE)?;
+        let copy = copy_aside(&self.path, &fs::read(&self.path)?, "damaged")?;
+        replace(&self.path, readable.to_text(), Access::Private)?;
         Ok(copy)
     }
 }
@@ -173,7 +172,7 @@ pub fn claim(course: &CourseKey, id: &str) -> Result<(), Failure> {
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => return Err(error),
         }
-        write_atomically(&folder.join(MEMBER_FILE), id.as_bytes(), PRIVATE_FILE)
+        replace(&folder.join(MEMBER_FILE), id, Access::Private)
     })
 }
 
@@ -210,7 +209,7 @@ impl CourseFolder {
         }
         let json = serde_json::to_vec(&self.course).expect("its paths are in UTF-8");
         create_private_folder(&self.path)?;
-        write_atomically(&self.path.join(COURSE_FILE), &json, PRIVATE_FILE)
+        replace(&self.path.join(COURSE_FILE), json, Access::Private)
     }
 }
 

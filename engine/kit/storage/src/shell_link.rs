@@ -5,6 +5,7 @@
 use std::path::Path;
 use std::{fs, io};
 
+use labkit_files::Access;
 use labkit_screen::Failure;
 use labkit_text::Language;
 
@@ -30,7 +31,11 @@ pub fn switch_to(place: &LabState, language: Option<Language>) -> Result<bool, F
 pub fn point(link: &Path, place: &LabState, language: Option<Language>) -> Result<(), Failure> {
     let replace = || -> io::Result<()> {
         if let Some(language) = language {
-            fs::write(link.with_extension("lang"), format!("{}\n", language.code()))?;
+            labkit_files::replace(
+                &link.with_extension("lang"),
+                format!("{}\n", language.code()),
+                Access::Usual,
+            )?;
         }
         if link.is_symlink() {
             fs::remove_file(link)?;

@@ -151,6 +151,11 @@ impl State {
         self.data().join("demonstrations")
     }
 
+    /// The folder with copies of files that a command has replaced.
+    pub(crate) fn replaced(&self) -> PathBuf {
+        self.data().join("replaced")
+    }
+
     pub(crate) fn journals(&self) -> PathBuf {
         self.data().join("journals")
     }

@@ -1,6 +1,7 @@
 //! `labkit book`: builds the course's book, serves it on a local port, and acts as an mdBook preprocessor.
 
 mod access;
+mod earlier;
 mod edits;
 mod engine;
 mod live;
@@ -27,6 +28,7 @@ use labkit_lint::lint_languages;
 use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::files::folder_failure;
 use labkit_text::{Language, text};
 use serde::Serialize;
 
@@ -173,6 +175,7 @@ fn build(
     let runs = grade_solutions(screen, &course, cache);
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;
+    earlier::convert(screen, &out)?;
     let progress = Progress::spinning(screen);
     progress.set_message(text!("writing the book"));
     let built = labkit_book::build(BuildOptions {
@@ -265,7 +268,7 @@ fn hold_interrupts() -> Result<Arc<AtomicBool>, Failure> {
 fn failure(error: BookError) -> Failure {
     let message = error.message();
     match error {
-        BookError::NotABook(_) => Failure::usage(message).next("labkit book build --out DIR"),
+        BookError::Output(error) => folder_failure(error),
         BookError::Directives(_) | BookError::Files(_) | BookError::Protocol(_) => Failure::usage(message),
         BookError::UnsupportedMdBook(_) => Failure::usage(message)
             .next(text!("install mdBook 0.5, or run labkit book build, which does not need mdBook")),

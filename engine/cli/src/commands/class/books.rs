@@ -10,6 +10,7 @@ use std::process::{Command, Output, Stdio};
 use labkit_class::Folder;
 use labkit_course::{Files, LabEntry, files_below};
 use labkit_course_files::{FolderFiles, OpenCourse, course_files};
+use labkit_files::NewFolder;
 use labkit_screen::{Exit, Failure, Screen};
 use labkit_sim::seed::fnv1a;
 use labkit_storage::files::{cannot_write, executable};
@@ -85,22 +86,11 @@ impl Books {
         }
         let progress = Progress::spinning(screen);
         progress.set_message(text!("writing the book"));
-        let new = site.with_extension("new");
-        let old = site.with_extension("old");
         let unwritable = |error| cannot_write(&site, &error);
-        // Only an interrupted build leaves these folders behind, so they usually do not exist.
-        for leftover in [&new, &old] {
-            let _ = fs::remove_dir_all(leftover);
-        }
-        self.write(screen, course, &new)?;
-        fs::write(new.join(INPUTS), inputs).map_err(unwritable)?;
-        if site.exists() {
-            fs::rename(&site, &old).map_err(unwritable)?;
-        }
-        fs::rename(&new, &site).map_err(unwritable)?;
-        // If this fails, the next build tries again.
-        let _ = fs::remove_dir_all(old);
-        Ok(())
+        let new = NewFolder::beside(&site).map_err(unwritable)?;
+        self.write(screen, course, new.path())?;
+        new.write(&[(INPUTS.into(), inputs.into_bytes())].into()).map_err(unwritable)?;
+        new.replace().map_err(unwritable)
     }
 
     /// Writes the book and the handout of the course, and those of each exam, into `site`.

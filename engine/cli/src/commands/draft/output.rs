@@ -1,11 +1,13 @@
 //! Writes a draft into the lab's folder. The author's edits are merged with what has changed since the last draft.
 
+use std::cell::RefCell;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_draft::{Draft, LabFiles, Update};
+use labkit_files::{Files, replace_files};
 use labkit_screen::{Failure, Screen, Style};
-use labkit_storage::files::{cannot_write, write_file};
+use labkit_storage::files::folder_failure;
 use labkit_text::{Text, text};
 use serde::Serialize;
 
@@ -38,16 +40,20 @@ pub(super) fn write(
 ) -> Result<LabFiles, Failure> {
     let definition = folder.join("lab.yaml");
     let header = if definition.exists() { None } else { schema("lab", &definition) };
-    let update =
-        Update::new(&draft.files, earlier, header.as_deref(), |name| fs::read(folder.join(name)).ok());
-    let mut written = Vec::new();
-    for (name, content) in &update.files {
-        write_file(&folder.join(name), content)?;
-        written.push(folder.join(name));
-    }
-    for path in update.obsolete.iter().map(|name| folder.join(name)) {
-        fs::remove_file(&path).map_err(|error| cannot_write(&path, &error))?;
-    }
+    let read = RefCell::new(Files::new());
+    let update = Update::new(&draft.files, earlier, header.as_deref(), |name| {
+        let content = fs::read(folder.join(name)).ok()?;
+        read.borrow_mut().insert(name.into(), content.clone());
+        Some(content)
+    });
+    let new: Files = update.files.iter().map(|(name, content)| (name.into(), content.clone())).collect();
+    // Replace only the versions that were merged, because the author may save a file at any time.
+    let mut old = read.into_inner();
+    old.retain(|name, _| {
+        new.contains_key(name) || update.obsolete.iter().any(|obsolete| name == Path::new(obsolete))
+    });
+    replace_files(folder, &old, &new).map_err(folder_failure)?;
+    let written = update.files.iter().map(|(name, _)| folder.join(name)).collect();
     let mut notes = draft.notes.clone();
     for (name, beside) in &update.conflicts {
         let path = folder.join(name);

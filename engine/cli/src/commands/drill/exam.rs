@@ -8,12 +8,13 @@ use labkit_commands::arguments::LabSelector;
 use labkit_commands::{CommandHost, exam_report};
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
 use labkit_course_files::course_files;
+use labkit_files::Access;
 use labkit_live::protocol::requests;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_practice::{Description, PracticeExam, QuestionResult, for_review, handout};
 use labkit_screen::layout::{format_duration, millis};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::{cannot_write, write_atomically};
+use labkit_storage::files::write_file;
 use labkit_storage::running::select_lab;
 use labkit_storage::{LabState, SavedExam, State, progress, real_time, record};
 use labkit_text::{Text, text};
@@ -238,8 +239,7 @@ fn invalid_question(problems: Vec<Diagnostic>) -> Failure {
 fn save_for_review(screen: &Screen, place: &LabState, lab: &LabFolder, file: &Path) -> Result<(), Failure> {
     let snapshot = ask(screen, place, requests::Snapshot { name: None })?;
     let journal = Journal { header: JournalHeader::default(), snapshot, files: HomeFiles::default() };
-    write_atomically(file, for_review(journal, lab).as_bytes(), 0o600)
-        .map_err(|error| cannot_write(file, &error))
+    write_file(file, for_review(journal, lab), Access::Private)
 }
 
 /// Grades and stops the current question, if it has begun.

@@ -1,19 +1,21 @@
 //! `labkit keep`: saves a student's submission as a right or a wrong solution of the lab.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use labkit_correction::{Example, StudentWork};
 use labkit_course_files::read_submission;
+use labkit_files::{Files, read_files, replace_files};
 use labkit_grader::LocatedSubmission;
 use labkit_lint::own_submission::Role;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_text::{Text, text};
+use labkit_storage::files::folder_failure;
+use labkit_storage::replaced;
+use labkit_text::text;
 use serde::Serialize;
 
 use crate::arguments::Global;
-use crate::commands::host::write_submission;
+use crate::commands::submission_folder;
 use crate::course;
 
 #[derive(Debug, Args)]
@@ -78,14 +80,12 @@ pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outc
     let names = if arguments.with_name { Vec::new() } else { located.names(&submission) };
     let Example { files, report, warnings } =
         Example::of(lab, StudentWork { submission, seed, names }, role)?;
-    if folder.exists() {
-        fs::remove_dir_all(&folder).map_err(|error| {
-            Failure::failed(text!("cannot replace {shown}: {error}", error = Text::of_io_error(&error)))
-        })?;
-    }
-    for (file, content) in &files {
-        write_submission(&folder.join(file), content)?;
-    }
+    let files = submission_folder::files(&folder, files);
+    // All old files go, because any of them could count as a part of the new submission.
+    let is_replaced = arguments.force && folder.exists();
+    let old = if is_replaced { read_files(&folder).map_err(folder_failure)? } else { Files::new() };
+    replaced::keep_changed(screen, &folder, &old, &files)?;
+    replace_files(&folder, &old, &files).map_err(folder_failure)?;
     for warning in &warnings {
         screen.warn(warning);
     }

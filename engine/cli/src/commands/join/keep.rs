@@ -2,10 +2,11 @@
 //! version stays in the history.
 
 use labkit_class_client::{LabWork, Membership};
+use labkit_files::Access;
 use labkit_live::Snapshot;
 use labkit_live::protocol::requests;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::files::{cannot_write, write_atomically};
+use labkit_storage::files::write_file;
 use labkit_storage::{Continues, LabState, Loaded, SavedWork, State, real_time};
 use labkit_text::text;
 use labkit_work::{Cause, Journal, Version, Work, WorkError};
@@ -66,7 +67,7 @@ fn restore(
 ) -> Result<(), Failure> {
     let export = work.export(version, None).map_err(|error| saved.failure(&error))?;
     let file = saved.file("merged");
-    write_atomically(&file, export.as_bytes(), 0o600).map_err(|error| cannot_write(&file, &error))?;
+    write_file(&file, export, Access::Private)?;
     let restored = ask(screen, place, requests::Restore { file: file.display().to_string() });
     // A file that stays behind is harmless: the next merge replaces it.
     let _ = std::fs::remove_file(file);

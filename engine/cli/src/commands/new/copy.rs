@@ -1,33 +1,31 @@
 //! `labkit new lab --from`: copies a lab under a new name.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use labkit_course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, renamed_copy};
 use labkit_course_files::{FolderFiles, as_path, built_in_course, course_above, read_lab};
 use labkit_draft::template::update_schema_line;
+use labkit_files::Files;
 use labkit_screen::Failure;
-use labkit_storage::files::write_file;
 use labkit_text::text;
 
 use crate::arguments::Global;
 use crate::course;
 
-/// Writes the copy into `folder`, whose path in its course is `in_course`. Returns the paths of the files.
-pub fn write(
+/// Returns the files of the copy for `folder`, whose path in its course is `in_course`.
+pub fn files(
     global: &Global,
     lab: &str,
     folder: &Path,
     in_course: &Path,
     schemas: &Path,
-) -> Result<Vec<PathBuf>, Failure> {
-    let mut written = Vec::new();
+) -> Result<Files, Failure> {
+    let mut files = Files::new();
     for (path, mut bytes) in copy(global, lab, &in_course.to_string_lossy())?.0 {
-        let target = folder.join(&path);
-        update_schema_line(&mut bytes, &target, schemas);
-        write_file(&target, bytes)?;
-        written.push(target);
+        update_schema_line(&mut bytes, &folder.join(&path), schemas);
+        files.insert(path.into(), bytes);
     }
-    Ok(written)
+    Ok(files)
 }
 
 /// Returns the files of the lab that `word` names, renamed for the path `to`.

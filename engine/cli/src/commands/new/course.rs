@@ -10,8 +10,8 @@ use labkit_storage::files::cannot_read;
 use labkit_text::{Language, text};
 use serde::Serialize;
 
-use super::template::write;
-use super::{LAB, new_folder, steps};
+use super::template::fill;
+use super::{LAB, new_folder, steps, write};
 use crate::commands::schema;
 
 static COURSE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-course");
@@ -62,9 +62,11 @@ pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     };
     let lab_names = [values.names, &[("@@NAME@@", FIRST_LAB)]].concat();
     let course_names = [values.names, &[("@@NAME@@", name.as_str())]].concat();
-    let mut written = write(&COURSE, &folder, &TemplateValues { names: &course_names, ..values })?;
-    written.extend(write(&LAB, &folder.join(FIRST_LAB), &TemplateValues { names: &lab_names, ..values })?);
-    written.extend(schema::write_all(&folder.join("schemas"))?);
+    let mut files = fill(&COURSE, &folder, &TemplateValues { names: &course_names, ..values });
+    let lab = fill(&LAB, &folder.join(FIRST_LAB), &TemplateValues { names: &lab_names, ..values });
+    files.extend(lab.into_iter().map(|(name, content)| (Path::new(FIRST_LAB).join(name), content)));
+    files.extend(schema::in_subfolder());
+    let written = write(&folder, &files)?;
     if screen.json {
         screen.print_json(&CourseJson { course: name, folder: &folder, lab: FIRST_LAB, files: &written });
         return Ok(Exit::Passed);

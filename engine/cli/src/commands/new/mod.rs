@@ -16,8 +16,9 @@ use labkit_course::load_course;
 use labkit_course_files::{course_above, course_files};
 use labkit_draft::template::TemplateValues;
 use labkit_draft::{is_name, suggested_name};
+use labkit_files::Files;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::{cannot_read, write_file};
+use labkit_storage::files::{cannot_read, create_files};
 use labkit_text::{Language, Text, text};
 use serde::Serialize;
 
@@ -26,7 +27,7 @@ use super::draft::{self, DraftArguments};
 use super::schema::nearest;
 use crate::arguments::Global;
 use crate::demonstration::Stage;
-use template::write;
+use template::fill;
 
 pub use course::course;
 pub use translation::translation;
@@ -153,19 +154,23 @@ fn write_lab(global: &Global, arguments: &NewLabArguments, folder: &Path) -> Res
         languages: &languages(course.as_deref()),
         schemas: &nearest(&parent),
     };
-    let mut written = match &arguments.from {
+    let mut files = match &arguments.from {
         Some(lab) => {
             let inside = course.as_deref().and_then(|course| parent.strip_prefix(course).ok());
-            copy::write(global, lab, folder, &inside.unwrap_or(Path::new("")).join(name), values.schemas)?
+            copy::files(global, lab, folder, &inside.unwrap_or(Path::new("")).join(name), values.schemas)?
         }
-        None => write(if arguments.program { &PROGRAM_LAB } else { &LAB }, folder, &values)?,
+        None => fill(if arguments.program { &PROGRAM_LAB } else { &LAB }, folder, &values),
     };
-    let types = folder.join("labkit.d.ts");
-    if !types.exists() && written.iter().any(|path| path.extension().is_some_and(|ending| ending == "js")) {
-        write_file(&types, TYPES)?;
-        written.push(types);
+    if files.keys().any(|path| path.extension().is_some_and(|ending| ending == "js")) {
+        files.entry("labkit.d.ts".into()).or_insert_with(|| TYPES.into());
     }
-    Ok(written)
+    write(folder, &files)
+}
+
+/// Creates a folder with these files, and returns their paths.
+fn write(folder: &Path, files: &Files) -> Result<Vec<PathBuf>, Failure> {
+    create_files(folder, files)?;
+    Ok(files.keys().map(|name| folder.join(name)).collect())
 }
 
 /// Adds a lab to `course.yaml`, if its folder is inside a course.

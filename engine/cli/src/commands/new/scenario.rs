@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use labkit_course_files::FolderFiles;
+use labkit_files::Files;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_scenario::{ImportError, ImportedLab, Scenario, ScenarioGap, TaskOutcome};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::write_file;
 use labkit_text::{Text, text};
 use serde::Serialize;
 
@@ -57,15 +57,13 @@ pub(super) fn import(screen: &Screen, name: &str, folder: &Path, source: &Path) 
 
 /// Writes the lab into a folder, and returns the paths of its files.
 fn write_files(folder: &Path, imported: &ImportedLab) -> Result<Vec<PathBuf>, Failure> {
-    let mut written = Vec::new();
+    let mut files = Files::new();
     for (file, content) in &imported.files.0 {
-        let path = folder.join(file);
-        let header = if file == "lab.yaml" { schema("lab", &path) } else { None };
+        let header = if file == "lab.yaml" { schema("lab", &folder.join(file)) } else { None };
         let first_line = header.map(|header| header + "\n").unwrap_or_default();
-        write_file(&path, [first_line.as_bytes(), content].concat())?;
-        written.push(path);
+        files.insert(file.into(), [first_line.as_bytes(), content].concat());
     }
-    Ok(written)
+    super::write(folder, &files)
 }
 
 /// Reports problems whose paths are relative to a folder.

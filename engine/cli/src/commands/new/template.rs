@@ -1,27 +1,22 @@
 //! Creates files from a template in the binary.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use include_dir::{Dir, DirEntry};
 use labkit_draft::template::TemplateValues;
-use labkit_screen::Failure;
-use labkit_storage::files::write_file;
+use labkit_files::Files;
 
-/// Writes a template's files into a new folder, and returns their paths.
-pub fn write(
-    template: &'static Dir<'static>,
-    folder: &Path,
-    values: &TemplateValues<'_>,
-) -> Result<Vec<PathBuf>, Failure> {
-    let mut written = Vec::new();
-    let mut files = Vec::new();
-    collect(template, &mut files);
-    for (path, text) in files {
-        let Some(target) = values.name_of(path).map(|name| folder.join(name)) else { continue };
-        write_file(&target, values.fill(text, &target))?;
-        written.push(target);
+/// Returns a template's files for a new folder.
+pub fn fill(template: &'static Dir<'static>, folder: &Path, values: &TemplateValues<'_>) -> Files {
+    let mut texts = Vec::new();
+    collect(template, &mut texts);
+    let mut files = Files::new();
+    for (path, text) in texts {
+        let Some(name) = values.name_of(path) else { continue };
+        let content = values.fill(text, &folder.join(&name));
+        files.insert(name, content.into_bytes());
     }
-    Ok(written)
+    files
 }
 
 fn collect(folder: &'static Dir<'static>, files: &mut Vec<(&'static Path, &'static str)>) {

@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
+use labkit_files::Files;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::write_file;
+use labkit_storage::files::create_files;
 use labkit_text::{Language, text};
 use serde::Serialize;
 
@@ -19,12 +20,14 @@ pub fn translation(screen: &Screen, global: &Global, language: Language) -> Outc
     if language == Language::En {
         return Err(Failure::usage(text!("labkit's messages are in English already")));
     }
-    let path = crate::course::folder(global)?.unwrap_or_default().join(format!("locales/{language}.po"));
+    let folder = crate::course::folder(global)?.unwrap_or_default().join("locales");
+    let name = format!("{language}.po");
+    let path = folder.join(&name);
     let shown = path.display();
     if path.symlink_metadata().is_ok() {
         return Err(Failure::usage(text!("{shown} already exists")));
     }
-    write_file(&path, labkit_text::template(language))?;
+    create_files(&folder, &Files::from([(name.into(), labkit_text::template(language).into())]))?;
     if screen.json {
         screen.print_json(&TranslationJson { language, file: &path });
     } else {

@@ -8,10 +8,11 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use labkit_commands::status::UP_FOLDER;
+use labkit_files::Access;
 use labkit_screen::{Failure, Screen};
 use labkit_sim::seed::fnv1a;
 use labkit_storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system};
-use labkit_storage::files::{cannot_create, executable, write_atomically};
+use labkit_storage::files::{cannot_create, executable, write_file};
 use labkit_storage::{LabState, State};
 
 use crate::arguments::Global;
@@ -94,8 +95,7 @@ fn link_programs() -> Result<PathBuf, Failure> {
     }
     let short = folder.join("k");
     if !short.exists() {
-        write_atomically(&short, SHORT_KUBECTL.as_bytes(), 0o755)
-            .map_err(|error| cannot_create(&short, &error))?;
+        write_file(&short, SHORT_KUBECTL, Access::Executable)?;
     }
     Ok(folder)
 }

@@ -9,6 +9,7 @@ use std::process::Command;
 
 use clap_complete::Shell;
 use labkit_daemon::ShutdownSignals;
+use labkit_files::Access;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen};
 use labkit_storage::LabState;
@@ -143,6 +144,7 @@ fn add_start_up_file(
             write_file(
                 &file,
                 [&variables, functions, include_str!("scripts/bashrc.bash"), completion].concat(),
+                Access::Private,
             )
         }
         Shell::Zsh => {
@@ -150,9 +152,9 @@ fn add_start_up_file(
                 command.env("LABKIT_ZDOTDIR", original);
             }
             command.env("ZDOTDIR", folder);
-            write_file(&folder.join(".zshenv"), include_str!("scripts/zshenv.zsh"))?;
+            write_file(&folder.join(".zshenv"), include_str!("scripts/zshenv.zsh"), Access::Private)?;
             let script = [&variables, functions, include_str!("scripts/zshrc.zsh"), completion];
-            write_file(&folder.join(".zshrc"), script.concat())
+            write_file(&folder.join(".zshrc"), script.concat(), Access::Private)
         }
         Shell::Fish => {
             let file = folder.join("config.fish");
@@ -162,6 +164,7 @@ fn add_start_up_file(
             write_file(
                 &file,
                 [&assignments("set -g ", " "), include_str!("scripts/config.fish"), completion].concat(),
+                Access::Private,
             )
         }
         _ => Ok(()),

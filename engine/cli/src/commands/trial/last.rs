@@ -4,13 +4,14 @@ use std::path::PathBuf;
 
 use async_trait::async_trait;
 use labkit_cluster::TimelineEntry;
+use labkit_files::Access;
 use labkit_live::protocol::replies::{TrialView, Trials};
 use labkit_live::protocol::{Client, Request, TypedRequest};
 use labkit_live::trial_view;
 use labkit_operator_trials::{Finding, Findings, TrialFinding};
 use labkit_screen::Failure;
 use labkit_storage::State;
-use labkit_storage::files::{cannot_write, write_atomically};
+use labkit_storage::files::write_file;
 use labkit_text::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -35,7 +36,7 @@ pub fn store(findings: &Findings) -> Result<(), Failure> {
     let runs: Vec<FailedRun> = findings.trials.iter().filter_map(failed).collect();
     let runs = serde_json::to_vec(&runs).expect("a run is plain data");
     let file = file()?;
-    write_atomically(&file, &runs, 0o600).map_err(|error| cannot_write(&file, &error))
+    write_file(&file, runs, Access::Private)
 }
 
 /// Answers the requests of `labkit trial` from the stored runs.

@@ -12,6 +12,7 @@ use labkit_commands::trial::{self, CommandArguments, TrialArguments};
 use labkit_course::{LabFolder, manifest_files};
 use labkit_course_files::FolderFiles;
 use labkit_daemon::open_files;
+use labkit_files::Access;
 use labkit_handout::require_checks;
 use labkit_notation::manifests::Manifests;
 use labkit_notation::shell_words::shell_quoted;
@@ -83,7 +84,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outc
         print(screen, &findings, options.samples.is_empty() && arguments.trial.is_none());
     }
     if let Some(file) = &options.junit {
-        write_file(file, findings.report.to_junit())?;
+        write_file(file, findings.report.to_junit(), Access::Usual)?;
     }
     let has_problems = findings.trials.iter().any(|trial| trial.finding.is_problem());
     Ok(if has_problems { Exit::Failed } else { Exit::Passed })

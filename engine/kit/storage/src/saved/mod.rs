@@ -22,13 +22,14 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_course::LabFolder;
+use labkit_files::{Access, replace};
 use labkit_screen::Failure;
 use labkit_text::Text;
 use labkit_work::{EndReason, JournalHeader, Work, WorkError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::files::{cannot_read, create_private_folder, write_durably};
+use crate::files::{cannot_read, create_private_folder};
 use crate::lab_state::LabState;
 use crate::real_time;
 use crate::state::State;
@@ -168,7 +169,7 @@ impl SavedWork {
             return Ok(());
         }
         self.create_folder()?;
-        write_durably(&self.file(name), &content)
+        replace(&self.file(name), content, Access::Private)
     }
 
     fn create_folder(&self) -> io::Result<()> {

@@ -6,6 +6,7 @@ use std::io::{self, ErrorKind};
 use std::path::Path;
 
 use labkit_course::LabFolder;
+use labkit_files::{Access, create};
 use labkit_live::Restart;
 use labkit_work::{Parsed, Work};
 
@@ -36,7 +37,7 @@ pub(super) fn take_work(from: &SavedWork, to: &SavedWork, lab: &LabFolder) -> io
     }
     for name in SHARED_VALUES {
         if from.file(name).exists() && !to.file(name).exists() {
-            fs::copy(from.file(name), to.file(name))?;
+            create(&to.file(name), fs::read(from.file(name))?, Access::Private)?;
         }
     }
     for name in names_in(&from.snapshots) {

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use labkit_cluster::node::HOME;
 use labkit_cluster::shell::{Call, FileError};
 use labkit_commands::arguments::LabSelector;
-use labkit_commands::{CommandHost, Store, confirmation};
+use labkit_commands::{CommandHost, Existing, Store, confirmation, submit};
 use labkit_live::protocol::{Client, Reply, Request};
 use labkit_live::{Restart, Termination, home};
 use labkit_screen::{Failure, Screen};
@@ -98,11 +98,27 @@ impl Store for Invocation<'_> {
         home::write(self.call.files(), &self.path(file), text.as_bytes(), self.call.now())
     }
 
-    /// In a page, the file is also downloaded to the student's computer.
-    fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure> {
-        self.write_private(file, text)?;
-        if let (Some(download), Some(name)) = (&self.program.download, file.file_name()) {
-            download(OfferedFile { name: name.to_string_lossy().into_owned(), text: text.to_owned() });
+    /// In a page, the files are also downloaded to the student's computer.
+    fn write_submission(
+        &self,
+        _: &Screen,
+        folder: &Path,
+        files: &[(String, String)],
+        existing: Existing,
+    ) -> Result<(), Failure> {
+        for (name, text) in files {
+            let file = folder.join(name);
+            let differs = self.call.files().read(&self.path(&file)).is_ok_and(|old| old != text.as_bytes());
+            if differs && existing == Existing::Refuse {
+                return Err(submit::already_exists(&file.to_string_lossy()));
+            }
+        }
+        for (name, text) in files {
+            let file = folder.join(name);
+            self.write_private(&file, text)?;
+            if let (Some(download), Some(name)) = (&self.program.download, file.file_name()) {
+                download(OfferedFile { name: name.to_string_lossy().into_owned(), text: text.clone() });
+            }
         }
         Ok(())
     }
