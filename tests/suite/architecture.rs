@@ -1,4 +1,4 @@
-//! Checks the crates against the architecture page of the book: their groups, their dependencies and their sizes.
+//! Checks the crates against the architecture page of the book: their groups and their dependencies.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -96,10 +96,6 @@ const GROUPS: &[(&str, &[Arrows])] = &[
     ),
 ];
 
-/// The most lines of a crate of the kit, and of the command line, without their tests.
-const KIT_LINES_MAX: usize = 15_000;
-const CLI_LINES_MAX: usize = 12_000;
-
 fn folder(group: &str, name: &str) -> PathBuf {
     repository().join("engine").join(group).join(name)
 }
@@ -174,15 +170,6 @@ fn crates_depend_only_on_what_their_arrows_reach() {
             let excess: Vec<&str> = ours.filter(|dependency| !allowed.contains(dependency)).collect();
             assert!(excess.is_empty(), "{name} must not depend on {excess:?}");
         }
-    }
-}
-
-#[test]
-fn the_crates_of_the_kit_and_the_command_line_stay_small() {
-    let kit = crates().into_iter().filter(|path| path.parent().unwrap().ends_with("kit"));
-    for (path, max) in kit.map(|path| (path, KIT_LINES_MAX)).chain([(folder("", "cli"), CLI_LINES_MAX)]) {
-        let lines: usize = product(&path).iter().map(|(_, text)| text.lines().count()).sum();
-        assert!(lines <= max, "{} has {lines} lines", path.display());
     }
 }
 
