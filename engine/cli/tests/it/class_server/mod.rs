@@ -331,6 +331,22 @@ fn a_folder_of_release_0_1_0_is_served_and_a_stamp_is_no_change_of_the_work() {
     );
 }
 
+#[test]
+fn a_folder_of_release_0_3_0_is_served_with_its_links_and_its_work() {
+    let home = Home::with_samples("0.3.0-9ac8f363/class");
+    let links = home.read("class/links.csv");
+    let student = token(links.lines().find(|row| row.starts_with("2002,")).unwrap());
+    let server = Server::start(&home, "");
+    let wall = server.ask(&"1".repeat(32), "GET staff/wall", "");
+    assert_eq!(wall["students"].as_array().unwrap().len(), 3);
+
+    let computer = Home::new();
+    let link = format!("http://{}/#join={student}", server.printed["address"].as_str().unwrap());
+    computer.run(&["join", &link, "--out", "course"]).exits_with(0);
+    computer.run_in("course", &["start", "quorum", "--continue"]).exits_with(0);
+    assert_eq!(computer.json(&["check"])["points"], 8);
+}
+
 #[cfg(target_os = "linux")]
 #[test]
 fn thorough_many_journals_of_tiny_objects_at_once_stay_within_512_mib() {
