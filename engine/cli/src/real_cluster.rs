@@ -14,6 +14,9 @@ pub struct BuildArguments {
     /// `realCluster.image`. It gets $LABKIT_SUBMISSION (a folder), $LABKIT_IMAGE and $LABKIT_CLUSTER.
     #[arg(long, value_name = "COMMAND", requires = "cluster", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     build: Option<String>,
+    /// Pass this environment variable on to the command of --build, where a student's build can read it. Can be repeated.
+    #[arg(long, value_name = "NAME", requires = "build")]
+    build_env: Vec<String>,
     /// Time limit for one build, in seconds.
     #[arg(long, value_name = "SECONDS", requires = "build", default_value_t = BUILD_SECONDS, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     build_timeout: u64,
@@ -28,7 +31,11 @@ impl BuildArguments {
             }
         }
         let time_max = Duration::from_secs(self.build_timeout);
-        ClusterOptions { contexts, build: self.build.clone().map(|line| BuildCommand { line, time_max }) }
+        let variables = self.build_env.clone();
+        ClusterOptions {
+            contexts,
+            build: self.build.clone().map(|line| BuildCommand { line, time_max, variables }),
+        }
     }
 }
 

@@ -189,6 +189,23 @@ fn each_submission_runs_its_own_build() {
 }
 
 #[test]
+fn a_build_gets_only_the_variables_that_the_instructor_names() {
+    let home = Home::new();
+    let clusters = Clusters::start(&home, &[("a", &home)]);
+    write_lab(&home, "program", PROGRAM, POD);
+    write_work(&home, "ana", POD, "env > seen");
+    let run = ["run", "./program", "--submission", "ana", "--cluster", "a", "--build", BUILD];
+    let mut command = clusters.command(&run);
+    command.args(["--build-env", "MIRROR"]).env("MIRROR", "named").env("GRADEBOOK_TOKEN", "private");
+    CommandOutput::of(command.output().unwrap()).exits_with(0);
+    let seen = home.read("seen");
+    assert_eq!(
+        ["MIRROR=named", "KUBECONFIG=", "private"].map(|text| seen.contains(text)),
+        [true, true, false]
+    );
+}
+
+#[test]
 fn lint_compares_each_verdict_and_builds_the_solutions_program_for_the_others() {
     let home = Home::new();
     let clusters = Clusters::start(&home, &[("a", &home)]);

@@ -1,7 +1,9 @@
 //! Runs the instructor's command that builds a submission's image and makes it available to a cluster.
 //!
-//! Invariant: the command gets its inputs in variables, so nothing that a student has named is part of a command line.
+//! Invariants: the command gets its inputs in variables, so nothing that a student has named is part of a command line. It
+//! gets only the listed variables of the instructor, because a student's build can read them and print them into the report.
 
+use std::env;
 use std::io::{self, Read};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
@@ -21,6 +23,22 @@ use crate::guard::BuiltImage;
 /// The default time limit of one build.
 pub const BUILD_SECONDS: u64 = 600;
 
+/// The variables that every build gets. They say where programs, their settings and the container engine are.
+const INHERITED: [&str; 12] = [
+    "PATH",
+    "HOME",
+    "USER",
+    "LANG",
+    "TMPDIR",
+    "XDG_RUNTIME_DIR",
+    "KUBECONFIG",
+    "DOCKER_HOST",
+    "DOCKER_CONTEXT",
+    "DOCKER_CONFIG",
+    "DOCKER_CERT_PATH",
+    "DOCKER_TLS_VERIFY",
+];
+
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time between SIGTERM and SIGKILL.
 const GRACE_PERIOD: Duration = Duration::from_secs(3);
@@ -35,6 +53,8 @@ pub struct BuildCommand {
     /// A command line for `sh -c`.
     pub line: String,
     pub time_max: Duration,
+    /// The names of further variables that the instructor passes on.
+    pub variables: Vec<String>,
 }
 
 #[derive(Debug, Clone)]
@@ -74,8 +94,12 @@ impl BuildCommand {
         let not_started = |error: io::Error| BuildError::NotStarted(Text::of_io_error(&error));
         let built = format!("{name}:{}", unique_tag());
         let (reader, writer) = io::pipe().map_err(not_started)?;
+        let names = INHERITED.into_iter().chain(self.variables.iter().map(String::as_str));
+        let variables = names.filter_map(|name| Some((name, env::var_os(name)?)));
         let mut child = Command::new("sh")
             .args(["-c", &self.line])
+            .env_clear()
+            .envs(variables)
             .env("LABKIT_SUBMISSION", program)
             .env("LABKIT_IMAGE", &built)
             .env("LABKIT_CLUSTER", context)
@@ -173,7 +197,7 @@ mod tests {
     use super::*;
 
     fn build(line: &str, time_max: Duration) -> Result<BuiltImage, BuildError> {
-        let command = BuildCommand { line: line.to_owned(), time_max };
+        let command = BuildCommand { line: line.to_owned(), time_max, variables: Vec::new() };
         command.run("counter", Path::new("/kim; exit 0"), "kind-a", &AtomicBool::new(false))
     }
 
