@@ -21,10 +21,14 @@ pub struct NextArguments {
 
 pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &NextArguments) -> Outcome {
     let lab = &*host.lab(&arguments.selector);
+    let checked = lab.ask(requests::CheckOnChange { after: None }).await?.checked;
+    // The student means to open the task that has begun by itself, and not to end it.
+    if checked.is_unopened && !checked.is_waiting {
+        return check::run(screen, lab).await.map(|_| Exit::Passed);
+    }
     if arguments.skip || !host.is_typed() {
         return leave_task(screen, lab).await;
     }
-    let checked = lab.ask(requests::CheckOnChange { after: None }).await?.checked;
     if screen.is_workstation && checked.exam.is_some_and(|exam| exam.is_practice) {
         return Err(Failure::usage(exam::use_the_buttons()));
     }

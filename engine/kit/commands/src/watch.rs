@@ -399,6 +399,7 @@ mod tests {
             questions: Vec::new(),
             current_task: Some(1),
             is_new_task: false,
+            is_unopened: false,
             is_waiting: false,
             missing_steps: Vec::new(),
             setback: None,

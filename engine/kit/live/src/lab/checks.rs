@@ -13,7 +13,7 @@ use super::check_views::task_view;
 use super::{LiveLab, answers, exam, tasks};
 use crate::host::BestScore;
 use crate::protocol::replies::{CheckResults, CheckUpdate, HintView, Hints, RealClusterView, SetbackView};
-use crate::session::Setback;
+use crate::session::{Setback, TaskPace};
 
 /// Maximum time between two checks of a client that waits for changes.
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
@@ -47,6 +47,10 @@ async fn results(live: &LiveLab, new_task: NewTask) -> CheckResults {
     let is_complete = passes && lab.mode().shows_results() && pending.is_none();
     live.state().points = Some(report.points);
     let is_new_task = live.state().shown_task != current;
+    let is_unopened = is_new_task
+        && new_task == NewTask::NotShown
+        && live.options.pace == TaskPace::Student
+        && lab.mode().shows_results();
     if new_task == NewTask::Shown {
         tasks::mark_shown(live, current);
     }
@@ -83,6 +87,7 @@ async fn results(live: &LiveLab, new_task: NewTask) -> CheckResults {
         tasks: task_views,
         current_task: (!is_complete).then_some(current),
         is_new_task,
+        is_unopened,
         gave_up,
         is_attempted: live.session.was_attempted(),
         bugs: report.bugs,
@@ -160,6 +165,23 @@ pub(super) async fn check_on_change(live: &LiveLab, after: Option<u64>) -> Resul
 /// Checks the lab and records its points. If the check takes too long, returns the points of the last check.
 pub(super) async fn points(live: &LiveLab) -> Option<u32> {
     check_briefly(live).await.map(|checked| checked.points).or_else(|| live.state().points)
+}
+
+/// Records the points that the work earns once the cluster has settled. A student who stops right after a command would
+/// otherwise be shown fewer points than grading gives.
+pub(super) async fn save_points_at_rest(live: &LiveLab) {
+    // In a cluster that is broken or paused, the checks would keep the student waiting.
+    if !live.session.may_gain_points_at_rest()
+        || live.clock().is_frozen()
+        || check_briefly(live).await.is_none()
+    {
+        return;
+    }
+    if let Ok(Some(points)) = live.with_host_timeout(live.session.raise_points_at_rest()).await {
+        record_score(live, points);
+        // The save at the end reports an error.
+        let _ = live.save_with_known_points(None).await;
+    }
 }
 
 /// Returns the missing steps of the current task, or `None` if its conditions take too long. With a paused clock, one

@@ -56,6 +56,7 @@ impl LiveLab {
         Box::pin(async move {
             self.permit(request)?;
             if matches!(request, Request::Stop(_)) {
+                checks::save_points_at_rest(self).await;
                 self.save_before_end(Some(EndReason::Stopped)).await?;
                 return Ok(Some(Termination::Stop));
             }

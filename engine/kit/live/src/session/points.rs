@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use labkit_checks::verdicts;
+use labkit_checks::{Judgement, Task, verdicts};
 use labkit_reports::report::CheckReport;
 
 use super::Session;
@@ -14,6 +14,9 @@ const PAUSE_MAX: Duration = Duration::from_secs(600);
 const IDLE_TIME_PER_PAUSE: u32 = 8;
 /// A pause is at least this many times as long as the evaluation before it.
 const PAUSE_PER_EVALUATION: u32 = 10;
+
+/// The time after a step in which the cluster may still be carrying it out.
+const SETTLING_MS: u64 = 120_000;
 
 #[derive(Debug, Default)]
 pub(super) struct PointsLog {
@@ -133,17 +136,61 @@ impl Session {
         }
         let mut judged = task.checks.iter().zip(&judgements);
         let only_questions_remain = judged.all(|(check, judged)| check.answer.is_some() || judged.passed);
-        for (check, judgement) in task.checks.iter().zip(&mut judgements) {
-            let Some(question) = &check.answer else { continue };
-            // The history shows the points, which would tell for free whether this answer is correct.
-            if run.answered(&question.id).is_some_and(|answer| !self.may_confirm(question, &answer)) {
-                judgement.passed = false;
-                judgement.result.held = 0;
-            }
-        }
+        self.hide_unconfirmed_answers(task, &mut judgements);
         self.note_points(index, &verdicts(task, judgements));
         if only_questions_remain {
             self.begin_work_ahead_within(index).await;
         }
+    }
+
+    /// Fails the answers that the student has no verdict for. The history shows the points, which would tell for free
+    /// whether they are correct.
+    fn hide_unconfirmed_answers(&self, task: &Task, judgements: &mut [Judgement]) {
+        for (check, judgement) in task.checks.iter().zip(judgements) {
+            let Some(question) = &check.answer else { continue };
+            if self
+                .inner
+                .run
+                .answered(&question.id)
+                .is_some_and(|answer| !self.may_confirm(question, &answer))
+            {
+                judgement.passed = false;
+                judgement.result.held = 0;
+            }
+        }
+    }
+
+    /// Whether the current task is open, and has a step that may not have had its whole effect yet.
+    pub fn may_gain_points_at_rest(&self) -> bool {
+        if !self.is_simulated()
+            || !self.mode().shows_results()
+            || self.has_task_ended()
+            || !self.was_attempted()
+        {
+            return false;
+        }
+        let snapshot = self.snapshot_without_digest();
+        snapshot.steps.last().is_some_and(|step| snapshot.at_ms.saturating_sub(step.at_ms) < SETTLING_MS)
+    }
+
+    /// Notes the points that grading would give if the current task ended now, and returns them, if they exceed the present
+    /// ones. The task stays open.
+    pub async fn raise_points_at_rest(&self) -> Option<u32> {
+        let _guard = self.lock_judging().await;
+        if self.has_task_ended() || self.cluster().holds_messages() {
+            return None;
+        }
+        let task = self.task();
+        let present = self.judge_present().await;
+        let mut judgements = self.outlook_from(present).await.judged;
+        self.hide_unconfirmed_answers(task, &mut judgements);
+        let checks = verdicts(task, judgements);
+        let ended: u32 = self.inner.state.lock().done.values().flatten().map(|check| check.points).sum();
+        let total = ended + checks.iter().map(|check| check.points).sum::<u32>();
+        if total <= self.points().unwrap_or(0) {
+            return None;
+        }
+        self.note_points(self.task_index(), &checks);
+        Some(total)
     }
 }

@@ -1,5 +1,6 @@
 //! Tests that the student opens each task, and what becomes of the work before that.
 
+use labkit_live::protocol::requests;
 use labkit_live::session::TaskPace;
 use labkit_replay::{GradeOptions, grade};
 use serde_json::json;
@@ -129,6 +130,33 @@ fn work_ahead_survives_the_reset_of_the_task_before() {
     laptop.check(&format!("{FIRST}; {DEEDS}; labkit answer size big; labkit reset --task 1"), &[]);
     laptop.check(FIRST, &["Task 2 of 3 is done"]);
     check_points(&mut laptop, 31);
+}
+
+#[test]
+fn next_opens_a_task_whose_work_was_repeated_after_a_reset() {
+    let mut laptop = laptop();
+    laptop.check(&format!("{FIRST}; labkit next; etcdctl put b x; labkit reset --task 1"), &[]);
+    laptop.in_world(async |lab| {
+        let printed = run(lab, &format!("{FIRST}; labkit next --skip"), None).await;
+        assert!(printed.contains("Do second.") && lab.task_number() == 2, "{printed}");
+        run(lab, "labkit next --skip", None).await;
+        assert_eq!(lab.task_number(), 3);
+    });
+}
+
+#[test]
+fn stopping_right_after_a_command_saves_the_points_that_grading_gives() {
+    let checks =
+        "[{id: runs, points: 5, runs: {of: pod/web}}, {id: other, points: 5, has: {of: configmap/other}}]";
+    let mut laptop =
+        Laptop::new(&format!("cluster: {{preset: basic}}\ntasks:\n  - id: run\n    checks: {checks}\n"));
+    laptop.in_world(async |lab| {
+        run(lab, "kubectl run web --image=nginx", None).await;
+        assert_eq!(lab.session().points(), Some(0));
+        lab.plan_termination(&requests::Stop {}.into(), &|_| unreachable!()).await.unwrap();
+    });
+    assert_eq!(laptop.work().best().unwrap().claimed, 5);
+    assert_eq!(laptop.host.0.lock().score.unwrap().points, 5);
 }
 
 #[test]

@@ -26,6 +26,11 @@ pub struct CheckResults {
     pub current_task: Option<usize>,
     /// Whether the current task has changed since `check` or `task` last showed its text.
     pub is_new_task: bool,
+    /// Whether the student opens each task, but has not opened the current one. It has begun by itself, for example to
+    /// repeat work after a reset.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
+    pub is_unopened: bool,
     /// Whether the current task is finished, and the student has yet to open the next one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_waiting: bool,
