@@ -217,21 +217,62 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
     assert!(lee["warnings"].to_string().contains("does not come from the exam handout"), "{lee:#}");
 }
 
-#[test]
-fn an_exam_with_a_damaged_attempt_starts_with_a_warning() {
+/// Returns a home folder in which kim has begun an exam and stopped it, and the files of that work.
+fn begun_exam() -> (Home, Vec<String>) {
     let home = Home::new();
     course_with_exam(&home);
     home.run(&["pack", "--exam", "--minutes", "45", "--out", "exam"]).exits_with(0);
-    let start = || home.run_in("exam", &["start", "final", "--student", "kim"]).exits_with(0);
-    start();
+    home.run_in("exam", &["start", "final", "--student", "kim"]).exits_with(0);
+    home.run(&["answer", "code", "7"]).exits_with(0);
     home.run(&["stop"]).exits_with(0);
     let stored = crate::class::folder_contents(&home.path().join(".local/share/labkit/journals"));
-    let attempt = stored.keys().find(|path| path.contains("/exam-")).expect("the attempt is stored");
-    std::fs::write(attempt, "{").unwrap();
+    (home, stored.into_keys().collect())
+}
 
-    let started = start().out_has(&["Exam: 4"]);
-    let messages = started.err.clone() + &home.run(&["answer", "code", "7"]).exits_with(0).err;
-    assert_eq!(messages.matches("labkit replaces this file").count(), 1, "{messages}");
+fn damage(files: &[String], name: &str) {
+    let damaged = Vec::from_iter(files.iter().filter(|path| path.contains(name)));
+    assert!(!damaged.is_empty(), "{name} is not in {files:?}");
+    for path in damaged {
+        std::fs::write(path, "{").unwrap();
+    }
+}
+
+/// Starts the exam from the beginning, and returns the attempt in its submission.
+fn attempt_after_starting_over(home: &Home) -> serde_json::Value {
+    home.run_in("exam", &["start", "final", "--student", "kim", "--fresh"]).exits_with(0);
+    home.run(&["submit", "--out", "mine", "--force"]).exits_with(0);
+    home.run(&["stop"]).exits_with(0);
+    let mut submission: serde_json::Value = serde_yaml::from_str(&home.read("mine/submission.yaml")).unwrap();
+    submission["played"]["exam"].take()
+}
+
+#[test]
+fn an_exam_keeps_its_start_if_its_attempt_or_its_work_is_damaged() {
+    let (home, files) = begun_exam();
+    let file = files.iter().find(|path| path.contains("/exam-")).unwrap();
+    let first: serde_json::Value = serde_json::from_str(&home.read(file)).unwrap();
+    crate::home::wait_for("another second begins", || {
+        labkit_storage::real_time::date().strftime("%FT%TZ").to_string() != first["started"]
+    });
+    damage(&files, "/exam-");
+    assert_eq!(attempt_after_starting_over(&home), first);
+    std::fs::remove_file(file).unwrap();
+    assert_eq!(attempt_after_starting_over(&home), first);
+    damage(&files, ".jsonl");
+    assert_eq!(attempt_after_starting_over(&home), first);
+}
+
+#[test]
+fn an_exam_whose_start_is_lost_has_no_time_left() {
+    let (home, files) = begun_exam();
+    damage(&files, "/exam-");
+    damage(&files, ".jsonl");
+    let started = home.run_in("exam", &["start", "final", "--student", "kim"]).exits_with(0);
+    let refused = home.run(&["answer", "code", "7"]).exits_with(1).err_has(&["the time for this exam is up"]);
+    let submitted = home.run(&["submit", "--out", "mine"]).exits_with(0);
+    let messages = [started.err, refused.err, submitted.err].concat();
+    assert!(messages.contains("tell your instructor"), "{messages}");
+    assert_eq!(home.json(&["reset"])["exam"]["attempt"], 2, "grading reports a second attempt");
 }
 
 #[test]

@@ -332,6 +332,21 @@ fn a_folder_of_release_0_1_0_is_served_and_a_stamp_is_no_change_of_the_work() {
 }
 
 #[test]
+fn damaged_settings_do_not_change_the_times_of_an_exam() {
+    let home = Home::with_samples("0.2.0-02971a1e/class");
+    let links = home.read("class/links.csv");
+    let student = token(links.lines().find(|row| row.starts_with("1002,")).unwrap());
+    let exam = || {
+        let mut exam = Server::start(&home, "").ask(&student, "POST pulse", "")["exams"][0].take();
+        ["lab", "opens", "closes"].map(|field| exam[field].take())
+    };
+    let before = exam();
+    assert_eq!(before[0], "final");
+    home.write("class/class.json", "{");
+    assert_eq!(exam(), before);
+}
+
+#[test]
 fn a_folder_of_release_0_3_0_is_served_with_its_links_and_its_work() {
     let home = Home::with_samples("0.3.0-9ac8f363/class");
     let links = home.read("class/links.csv");

@@ -219,19 +219,27 @@ async fn boot(
 /// Starts or continues the time limit of an exam. The attempt is stored, so that its time keeps running while the lab is
 /// reset or stopped.
 fn limit_time(session: &Session, options: &DaemonOptions) {
-    let name = attempts_name(&options.live.lab);
-    let latest = match options.saved.try_load_value(&name) {
-        Ok(latest) => latest,
-        // A damaged file must not lock the student out of the exam.
-        Err(failure) => {
-            session.warn(text!(
-                "{problem}. labkit replaces this file, so the number and the time left of your exam attempt may have changed",
-                problem = failure.message
-            ));
-            None
-        }
+    if !session.mode().has_time_limit() {
+        return;
+    }
+    let live = &options.live;
+    let restored = options.snapshot.as_ref();
+    let name = attempts_name(&live.lab);
+    // A lab saves its work as soon as it has started, so an attempt without any means that the work is damaged.
+    let has_work = live.with_work(|work| work.latest().is_some());
+    let (latest, is_damaged) = match options.saved.try_load_value(&name) {
+        Ok(Some(stored)) => (Some(stored), !has_work),
+        Ok(None) => (live.recorded_attempt_at_this_version(), false),
+        Err(_) => (live.recorded_attempt(), true),
     };
-    let attempt = LiveOptions::limit_time(session, options.snapshot.as_ref(), latest, real_time::date);
+    let (attempt, advice) = if is_damaged {
+        live.limit_time_after_damage(session, restored, latest, real_time::date)
+    } else {
+        (LiveOptions::limit_time(session, restored, latest, real_time::date), None)
+    };
+    if let Some(advice) = advice {
+        session.warn(advice);
+    }
     if let Some(attempt) = attempt {
         options.saved.store_value(&name, &attempt);
     }

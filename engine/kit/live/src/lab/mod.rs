@@ -6,6 +6,7 @@ mod check_views;
 mod checks;
 mod dashboard;
 mod exam;
+mod exam_recovery;
 mod faults;
 mod files;
 mod history;

@@ -8,7 +8,7 @@ use labkit_course::{LabFolder, Mode};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::damaged_records;
 use labkit_live::session::{Session, TaskPace};
-use labkit_live::{Computer, LiveLab, LiveOptions, Machine, Restart, Snapshot, StartPoint, Termination};
+use labkit_live::{Computer, LiveLab, LiveOptions, Machine, Restart, StartPoint, Termination};
 use labkit_notation::FILE_BYTES_MAX;
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_screen::Failure;
@@ -40,6 +40,8 @@ pub struct Standalone {
     secret: u64,
     /// The latest attempt, so that a reset gains no time in an exam.
     pub(super) exam: Option<ExamAttempt>,
+    /// Whether the next world must not begin an attempt, because a part of the work cannot be read.
+    is_damaged: bool,
     /// Messages for the next `started`.
     pub(super) notes: Vec<Text>,
 }
@@ -59,8 +61,15 @@ impl Standalone {
         options.pace = TaskPace::Student;
         options.is_in_class = start.is_in_class;
         let host = PageStorage { options, machine, outbox, saves: watch::Sender::new(0) };
-        let mut lab =
-            Standalone { host, channel, restart: Restart::default(), secret, exam: None, notes: Vec::new() };
+        let mut lab = Standalone {
+            host,
+            channel,
+            restart: Restart::default(),
+            secret,
+            exam: None,
+            is_damaged: false,
+            notes: Vec::new(),
+        };
         // A page that was opened before an upgrade would misread `saved`, and overwrite its work.
         if start.computer.is_empty() {
             return lab.stop(Some(&malformed("the page is from an earlier release")));
@@ -95,8 +104,12 @@ impl Standalone {
         };
         options.open_work(work, computer, now);
 
+        if options.lab.lab.mode().has_time_limit() {
+            self.exam = options.recorded_attempt();
+            // A page starts over only if it has work.
+            self.is_damaged = lost > 0 || (starts_over && self.exam.is_none());
+        }
         if starts_over {
-            self.exam = options.with_work(latest_exam_attempt);
             self.restart = Restart { moved: None, ..options.begin(StartPoint::Fresh, now)? };
         } else {
             self.restart = options.begin(StartPoint::Latest, now)?;
@@ -204,8 +217,15 @@ impl Standalone {
     /// Wraps a session whose replay has ended in a lab, and starts the time limit of an exam.
     fn open(&mut self, session: Session) -> Arc<LiveLab> {
         let snapshot = self.restart.snapshot.take();
-        self.exam =
-            LiveOptions::limit_time(&session, snapshot.as_ref(), self.exam, self.host.machine.calendar());
+        let calendar = self.host.machine.calendar();
+        self.exam = if std::mem::take(&mut self.is_damaged) {
+            let (attempt, advice) =
+                self.host.options.limit_time_after_damage(&session, snapshot.as_ref(), self.exam, calendar);
+            self.notes.extend(advice);
+            attempt
+        } else {
+            LiveOptions::limit_time(&session, snapshot.as_ref(), self.exam, calendar)
+        };
         Arc::new(LiveLab::new(session, self.host.options.clone(), self.host.clone()))
     }
 
@@ -243,12 +263,6 @@ impl Standalone {
         self.host.outbox.send(&ToPage::Stopped { error, work_rejected: false });
         None
     }
-}
-
-/// Returns the exam attempt of the latest work. Work that cannot be read has none, so the student can still start over.
-fn latest_exam_attempt(work: &Work) -> Option<ExamAttempt> {
-    let journal = work.journal::<Snapshot>(work.latest()?).ok()?;
-    journal.snapshot.exam
 }
 
 /// Whether the work is from the playground of an earlier release. That recorded no requests, so only its files can be used.

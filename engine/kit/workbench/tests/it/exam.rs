@@ -10,7 +10,8 @@ use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_screen::Exit::{Failed, Passed, Usage};
 use serde_json::{Value, json};
 
-use crate::student::{Student, play};
+use crate::browser::Page;
+use crate::student::{Student, play, tiny_lab};
 use crate::tries::continued;
 
 const HANDOUT: &str = "\
@@ -156,6 +157,28 @@ fn restoring_an_earlier_attempt_gains_no_time() {
         // Another computer learns of the attempt from the snapshot.
         assert_eq!(LiveOptions::limit_time(session, Some(&snapshot), None, now), first);
     });
+}
+
+#[test]
+fn a_page_with_damaged_work_gets_no_new_attempt() {
+    let mut first = Page::open(tiny_lab(HANDOUT), json!({}));
+    first.in_world(async |page, _| page.wait().await);
+    let work = first.work.unwrap();
+    let damaged = work.replace("\"depth\":0", "\"depth\":7");
+    for (start, has_time) in [
+        (json!({"work": work, "startsOver": true}), true),
+        (json!({"work": damaged}), false),
+        (json!({"work": damaged, "startsOver": true}), false),
+        (json!({"work": "{", "startsOver": true}), false),
+        (json!({"startsOver": true}), false),
+    ] {
+        Page::open(tiny_lab(HANDOUT), start.clone()).in_world(async |page, started| {
+            let exam = page.request(json!({"verb": "check"})).await["done"]["exam"].take();
+            assert_eq!((&exam["attempt"], exam["secondsLeft"] != 0), (&json!(1), has_time), "{start}");
+            assert_eq!(started["notes"].to_string().contains("tell your instructor"), !has_time, "{started}");
+            assert!(page.request(json!({"verb": "submit"})).await.get("done").is_some());
+        });
+    }
 }
 
 #[test]
