@@ -16,7 +16,7 @@ use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_write, create_parent};
 use labkit_storage::running::select_lab;
 use labkit_storage::unfinished::select_ended;
-use labkit_storage::{BestWork, CourseKey, Owner, SavedWork, State, progress};
+use labkit_storage::{BestWork, CourseKey, Owner, SavedWork, State, current_student};
 use labkit_text::text;
 use serde::Serialize;
 use zip::ZipWriter;
@@ -123,7 +123,7 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
     let exams = class.map(|class| join::fetched_exams(screen, global, &class)).unwrap_or_default();
     let chosen = work_to_submit(screen, &course, &exams)?;
     let id_in_work = || chosen.iter().find_map(|work| work.loaded.work.student().map(str::to_owned));
-    let student = progress::remembered_student(&course.key()).or_else(id_in_work);
+    let student = current_student::id(&course.key()).or_else(id_in_work);
     let name = student.as_deref().unwrap_or("work").trim_start_matches('.').replace('/', "-");
     let path = arguments.out.as_deref().unwrap_or(Path::new("")).join(format!("{name}.zip"));
     let file = path.display().to_string();

@@ -46,11 +46,17 @@ impl Server {
     }
 
     fn open_page(&self, lab: Option<&str>) -> Page {
+        self.open_page_as(lab, None)
+    }
+
+    fn open_page_as(&self, lab: Option<&str>, student: Option<&str>) -> Page {
         let (query, origin) = (format!("?token={}", self.token), format!("http://{}", self.address));
         let (head, stream) = self.handshake(&query, &self.address, &origin);
         assert!(head.starts_with("HTTP/1.1 101") && head.contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo="), "{head}");
         let mut page = Page(WebSocket::from_raw_socket(stream, Role::Client, None));
-        page.send(json!({"type": "start", "lab": lab, "language": "en", "computer": "browser"}));
+        page.send(
+            json!({"type": "start", "lab": lab, "student": student, "language": "en", "computer": "browser"}),
+        );
         page
     }
 }
@@ -121,6 +127,22 @@ fn only_the_owners_page_can_connect_and_only_to_a_lab_of_the_book() {
         let stopped = server.open_page(Some(lab)).receive("stopped");
         assert_eq!(stopped["error"]["message"], format!("this book has no lab {lab}"));
     }
+}
+
+#[test]
+fn the_page_of_a_second_student_gets_neither_the_running_lab_nor_its_work() {
+    let home = Home::new();
+    let server = Server::start(&home);
+    let mut first = server.open_page_as(Some(LAB), Some("1001"));
+    first.receive("started");
+    home.run(&["kubectl", "create", "configmap", "mine"]).exits_with(0);
+    let refusal = server.open_page_as(Some(LAB), Some("1002")).receive("stopped");
+    assert!(refusal["error"]["message"].as_str().unwrap().contains("not for the student 1002"), "{refusal}");
+
+    home.run(&["stop"]).exits_with(0);
+    let mut second = server.open_page_as(Some(LAB), Some("1002"));
+    second.receive("started");
+    second.run("kubectl get configmap mine", "NotFound");
 }
 
 #[test]

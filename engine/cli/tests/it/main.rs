@@ -64,6 +64,7 @@ mod sandbox_errors;
 mod scenario;
 mod scripts;
 mod semester;
+mod shared_account;
 mod shell;
 mod student_id;
 mod submission_forms;

@@ -85,11 +85,10 @@ fn an_id_is_entered_and_corrected_without_losing_work() {
     home.run(&["shell", "secret", "--student", "kin", "--", "true"]).exits_with(0);
     assert_eq!(home.json(&["student"])["id"], "kin");
     home.run(&["student", " "]).exits_with(2);
+    home.run(&["student", "kim"]).exits_with(0).out_has(&["another version of the lab"]);
     home.run(&["stop"]).exits_with(0);
 
-    home.run(&["shell", "./secret", "--student", "kim", "--", "true"])
-        .exits_with(0)
-        .err_has(&["another version of the lab", "from kin to kim"]);
+    home.run(&["shell", "./secret", "--student", "kim", "--", "true"]).exits_with(0);
     assert_eq!(home.json(&["submit", "--out", "mine"])["points"], 10);
     assert_eq!(home.json(&["run", "./secret", "--submission", "mine", "--student", "kim"])["points"], 10);
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use labkit_course::Mode;
 use labkit_screen::Failure;
-use labkit_storage::{Continues, CourseKey, Owner, SavedWork, State};
+use labkit_storage::{CourseKey, Owner, SavedWork, State};
 use labkit_text::Text;
 
 use crate::membership::Membership;
@@ -20,7 +20,7 @@ struct LabFolders {
 pub fn claim_all(membership: &Membership) -> Result<Vec<LabWork<'_>>, Failure> {
     let mut claimed = Vec::new();
     for LabFolders { mode, folders } in folders_by_lab(&membership.course)? {
-        if let Some(saved) = membership.student().select(&folders, Continues::Any) {
+        if let Some(saved) = membership.student().select(&folders) {
             saved.claim(&membership.id);
             claimed.push(LabWork { membership, is_exam: mode == Mode::Exam, saved: saved.clone() });
         }
@@ -42,7 +42,7 @@ pub fn work_kept_apart(membership: &Membership) -> Result<Vec<Text>, Failure> {
     let all = SavedWork::try_all(&State::open()?)?;
     let mut warnings: Vec<Text> = all.iter().filter_map(SavedWork::damaged_owner_warning).collect();
     for LabFolders { folders, .. } in folders_by_lab(&membership.course)? {
-        warnings.extend(student.advice(&folders, student.select(&folders, Continues::Any)));
+        warnings.extend(student.advice(&folders, student.select(&folders)));
     }
     Ok(warnings)
 }

@@ -6,8 +6,8 @@ use std::io::ErrorKind;
 
 use labkit_files::Access;
 use labkit_screen::Failure;
+use labkit_storage::current_student;
 use labkit_storage::files::{cannot_read, cannot_write, lock, write_file};
-use labkit_storage::progress::remembered_student;
 use labkit_storage::{CourseKey, State, Student};
 use labkit_text::text;
 
@@ -83,5 +83,5 @@ pub fn student_of(course: &CourseKey, given: Option<String>) -> Result<Student, 
 
 /// Identifies the person at the terminal by the ID that is given, or else by the one that was entered last.
 pub fn student_outside_class(course: &CourseKey, given: Option<String>) -> Student {
-    given.or_else(|| remembered_student(course)).map_or(Student::Anonymous, Student::Named)
+    given.or_else(|| current_student::id(course)).map_or(Student::Anonymous, Student::Named)
 }

@@ -68,6 +68,11 @@ impl CourseKey {
 }
 
 impl KnownCourse {
+    /// Returns the key with the title and the folder that were added last.
+    pub fn key(&self) -> Option<CourseKey> {
+        Some(CourseKey::new(self.id.clone(), self.titles.last()?.clone(), self.folders.last().cloned()))
+    }
+
     /// Adds the present id, title and folder.
     pub fn remember(&mut self, key: &CourseKey) {
         self.id = key.id.clone().or(self.id.take());

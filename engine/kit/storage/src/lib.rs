@@ -7,6 +7,7 @@
 //! - [`origin`]: the saved work from which a lab starts. [`BestWork`]: the version that is submitted.
 //! - [`SavedExam`]: the practice exam. [`shell_link`]: the lab that a shell is connected to.
 //! - [`progress`]: the student's best scores. [`record`]: their misses and reviews. [`last_run`]: the report of the last run.
+//! - [`current_student`]: whose these are, if students share an account.
 //! - [`CourseKey`] and [`Owner`]: recognize the course that all of these belong to.
 //! - [`files`]: writes and locks files. [`replaced`]: copies of files that a command has replaced.
 //! - [`environment`]: variables. [`real_time`]: the machine's clock.
@@ -17,6 +18,7 @@
 mod best_work;
 mod cluster_record;
 mod course_key;
+pub mod current_student;
 pub mod environment;
 pub mod files;
 mod lab_state;
@@ -42,7 +44,7 @@ pub use lab_state::{LabState, RunLock, with_socket_path};
 pub use owner::Owner;
 pub use practice_exam::SavedExam;
 pub use saved::copies::{Copies, StoreError};
-pub use saved::student::{Continues, Student};
+pub use saved::student::Student;
 pub use saved::summary::Summary;
 pub use saved::{Loaded, SavedWork, attempts_name};
 pub use state::{LAB_VARIABLE, State};

@@ -9,6 +9,14 @@ use crate::saved::Loaded;
 use crate::saved::summary::Summary;
 use crate::unfinished::describe_end;
 
+/// Which saved work a command continues.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Continues {
+    Nothing,
+    Unfinished,
+    Any,
+}
+
 /// The state from which a lab starts.
 #[derive(Debug, Clone)]
 pub enum Origin {

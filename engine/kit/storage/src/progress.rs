@@ -9,6 +9,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use labkit_commands::student::is_same_id;
 use labkit_files::{Access, replace, set_aside};
 use labkit_live::{BestScore, BestScores};
 use labkit_screen::{Failure, Screen};
@@ -37,12 +38,19 @@ struct Record {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct Course {
     #[serde(flatten)]
     known: KnownCourse,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     student: Option<String>,
+    /// The student who has earned the scores in `labs`, after the ID was forgotten.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    former_student: Option<String>,
     labs: BestScores,
+    /// The scores of the other students who have used this account, by their IDs.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    others: BTreeMap<String, BestScores>,
 }
 
 /// The content of `progress.json`, by English course title.
@@ -96,10 +104,22 @@ pub fn remembered_student(course: &CourseKey) -> Option<String> {
     record.course(course, &LegacyRecord::new()).student.take()
 }
 
-/// Stores the student's ID for a course. An empty ID removes it.
-pub fn remember_student(course: &CourseKey, id: &str) -> Result<(), Failure> {
+/// Stores the ID of the student who works from now on. Returns that of the student whose scores were in use.
+pub(crate) fn change_student(course: &CourseKey, id: &str) -> Result<Option<String>, Failure> {
     let files = RecordFiles::of(&State::open()?)?;
-    let changed = files.change(course, |course| course.student = (!id.is_empty()).then(|| id.to_owned()));
+    let mut earlier = None;
+    let changed = files.change(course, |course| {
+        earlier = course.owner().map(str::to_owned);
+        course.change_student(id);
+    });
+    changed.map_err(|error| cannot_write(&files.points, &error))?;
+    Ok(earlier)
+}
+
+/// Stores another ID for the same student.
+pub(crate) fn correct_student(course: &CourseKey, id: &str) -> Result<(), Failure> {
+    let files = RecordFiles::of(&State::open()?)?;
+    let changed = files.change(course, |course| course.correct_student(id));
     changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
 }
 
@@ -170,7 +190,7 @@ impl RecordFiles {
         change(course);
         let labs = course.labs.clone();
         // Looking up a course must not add an empty entry.
-        record.courses.retain(|course| !course.labs.is_empty() || course.student.is_some());
+        record.courses.retain(|course| !course.labs.is_empty() || course.owner().is_some());
         if record != before {
             record.made_with = Some(Release::current());
             replace(&self.points, serde_json::to_string_pretty(&record)?, Access::Private)?;
@@ -189,12 +209,44 @@ impl Record {
         }
         let course = &mut self.courses[index];
         course.known.remember(key);
-        course.import(legacy);
+        // The first release has not told students apart, so its scores are those of the first one.
+        if course.others.is_empty() {
+            course.import(legacy);
+        }
         course
     }
 }
 
 impl Course {
+    /// The student who has earned the scores in `labs`.
+    fn owner(&self) -> Option<&str> {
+        self.student.as_deref().or(self.former_student.as_deref())
+    }
+
+    /// Sets the scores aside if they are another student's. An empty ID makes the course forget its student.
+    fn change_student(&mut self, id: &str) {
+        let owner = self.owner().map(str::to_owned);
+        if id.is_empty() {
+            self.former_student = owner;
+            self.student = None;
+            return;
+        }
+        if let Some(owner) = owner.filter(|owner| !is_same_id(owner, id)) {
+            self.others.insert(owner, std::mem::take(&mut self.labs));
+        }
+        self.correct_student(id);
+    }
+
+    /// Gives the scores to this ID, and adds those that were set aside for it.
+    fn correct_student(&mut self, id: &str) {
+        self.student = Some(id.to_owned());
+        self.former_student = None;
+        let set_aside = self.others.extract_if(.., |other, _| is_same_id(other, id));
+        for (lab, score) in set_aside.flat_map(|(_, scores)| scores) {
+            raise_points(&mut self.labs, &lab, score);
+        }
+    }
+
     /// Raises the scores to those that the first release has recorded under any title of this course.
     fn import(&mut self, legacy: &LegacyRecord) {
         let id = self.known.id.as_deref();
@@ -283,6 +335,24 @@ mod tests {
         let mine = files.change(&key(None, "A course of mine", "/b"), |_| {}).unwrap();
         assert_eq!(mine["my-lab"], BestScore::new(3, 7));
         assert_eq!(fs::read(&files.legacy).unwrap(), legacy);
+    }
+
+    #[test]
+    fn each_student_has_scores_of_their_own() {
+        let (_folder, files) = files();
+        let course = key(None, "A course", "/labs");
+        let change = |id| files.change(&course, |course| course.change_student(id)).unwrap();
+        reach(&files, &course, 6, 10);
+        assert_eq!(change("kim")[LAB].points, 6, "the first ID takes the scores from before");
+        change("");
+        assert!(change("lee").is_empty());
+        reach(&files, &course, 3, 10);
+        assert_eq!(change("KIM")[LAB].points, 6);
+        assert_eq!(change("lee")[LAB].points, 3);
+
+        assert!(change("kin").is_empty());
+        let corrected = files.change(&course, |course| course.correct_student("kim")).unwrap();
+        assert_eq!(corrected[LAB].points, 6);
     }
 
     #[test]

@@ -6,6 +6,7 @@ use std::io::{self, ErrorKind, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+use labkit_commands::student::is_same_id;
 use labkit_course::Mode;
 use labkit_files::{Access, copy_aside, replace};
 use labkit_practice::PracticeExam;
@@ -15,7 +16,7 @@ use labkit_sim::seed::fnv1a;
 use labkit_text::{Text, text};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{PRIVATE_FILE, cannot_write, create_private_folder, lock};
+use crate::files::{PRIVATE_FILE, cannot_read, cannot_write, create_private_folder, lock};
 use crate::owner::Owner;
 use crate::progress::best_scores;
 use crate::real_time;
@@ -25,7 +26,7 @@ use crate::state::State;
 
 const RECORD_FILE: &str = "record.jsonl";
 const COURSE_FILE: &str = "course.json";
-/// Contains the ID of the member of a class whose record is in [`RECORD_FILE`].
+/// Contains the ID of the student whose record is in [`RECORD_FILE`].
 const MEMBER_FILE: &str = "member";
 
 /// The record in a folder. Its writers must not overlap.
@@ -114,7 +115,7 @@ pub fn update(course: &CourseKey, student: &Student) -> Result<UpdatedRecord, Fa
     let owner = Owner { course: course.clone(), mode: Mode::Practice };
     let all = SavedWork::all(&state);
     let mut scores = best_scores(&state, course)?;
-    // The best scores do not tell students apart.
+    // Earlier releases have not kept the best scores of students apart.
     scores.retain(|lab, _| {
         owner.folders(&all, lab).is_empty() || owner.saved_work(&all, lab, student).is_some()
     });
@@ -161,19 +162,46 @@ fn record_of_work(all: &[SavedWork], owner: &Owner, student: &Student) -> Record
 /// Makes the record that of a member of the course's class. The first member takes over the record from before joining.
 /// That of another member is set aside until they join again.
 pub fn claim(course: &CourseKey, id: &str) -> Result<(), Failure> {
-    with_folder(&State::open()?, course, |folder| {
-        let set_aside = |member: &str| folder.join(format!("{:016x}.jsonl", fnv1a(member.as_bytes())));
-        match fs::read_to_string(folder.join(MEMBER_FILE)) {
-            Ok(member) if member == id => return Ok(()),
-            Ok(member) => {
-                rename_if_present(&folder.join(RECORD_FILE), &set_aside(&member))?;
-                rename_if_present(&set_aside(id), &folder.join(RECORD_FILE))?;
-            }
-            Err(error) if error.kind() == ErrorKind::NotFound => {}
-            Err(error) => return Err(error),
-        }
-        replace(&folder.join(MEMBER_FILE), id, Access::Private)
+    with_folder(&State::open()?, course, |folder| match fs::read_to_string(folder.join(MEMBER_FILE)) {
+        Ok(member) if member == id => Ok(()),
+        Ok(member) => swap(folder, &member, id),
+        Err(error) if error.kind() == ErrorKind::NotFound => name_student(folder, id),
+        Err(error) => Err(error),
     })
+}
+
+/// Sets the record aside for the student who has used it, and puts that of the next student in its place.
+pub(crate) fn hand_over(course: &CourseKey, earlier: &str, next: &str) -> Result<(), Failure> {
+    let state = State::open()?;
+    if find_folder(&state, course).is_none() {
+        return Ok(());
+    }
+    with_folder(&state, course, |folder| {
+        if is_same_id(earlier, next) { name_student(folder, next) } else { swap(folder, earlier, next) }
+    })
+}
+
+/// Adds the record that was set aside for an ID to the one in use.
+pub(crate) fn take_back(course: &CourseKey, id: &str) -> Result<(), Failure> {
+    let Some(folder) = find_folder(&State::open()?, course) else { return Ok(()) };
+    let file = RecordFile { path: file_of_student(&folder.path, id) };
+    let (record, _) = file.read().map_err(|error| cannot_read(&file.path, &error))?;
+    merge(course, record.to_text().as_bytes())
+}
+
+fn swap(folder: &Path, earlier: &str, next: &str) -> io::Result<()> {
+    rename_if_present(&folder.join(RECORD_FILE), &file_of_student(folder, earlier))?;
+    rename_if_present(&file_of_student(folder, next), &folder.join(RECORD_FILE))?;
+    name_student(folder, next)
+}
+
+fn name_student(folder: &Path, id: &str) -> io::Result<()> {
+    replace(&folder.join(MEMBER_FILE), id, Access::Private)
+}
+
+/// The file with the record of a student while another one works.
+fn file_of_student(folder: &Path, id: &str) -> PathBuf {
+    folder.join(format!("{:016x}.jsonl", fnv1a(id.as_bytes())))
 }
 
 fn rename_if_present(from: &Path, to: &Path) -> io::Result<()> {

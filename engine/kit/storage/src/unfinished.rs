@@ -5,16 +5,21 @@ use labkit_commands::arguments::LabSelector;
 use labkit_text::{Text, text};
 use labkit_work::EndReason;
 
+use crate::current_student;
 use crate::environment::variable;
 use crate::real_time;
 use crate::saved::SavedWork;
 use crate::saved::summary::Summary;
 use crate::state::{LAB_VARIABLE, State};
 
-/// Returns the labs that have saved work and do not run, the latest first.
+/// Returns the labs that have saved work and do not run, the latest first. The work of other students is left out.
 pub fn ended(state: &State) -> Vec<(SavedWork, Summary)> {
     let mut labs = Vec::new();
     for saved in SavedWork::all(state).into_iter().filter(|saved| !state.lab(&saved.lab).is_running()) {
+        let student = saved.course().and_then(|course| current_student::id(&course));
+        if student.is_some_and(|id| saved.is_of_other_student(&id)) {
+            continue;
+        }
         // Work that cannot be read is reported when its lab starts.
         if let Some(latest) = saved.read().ok().and_then(|loaded| loaded.latest()) {
             labs.push((saved, latest));

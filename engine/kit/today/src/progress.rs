@@ -53,7 +53,7 @@ impl StudentProgress {
         for (_, lab) in course.labs().filter(|(_, lab)| lab.lab.mode().shows_results()) {
             let name = lab.name();
             let saved = students_work(name);
-            // The record of best scores does not tell students apart.
+            // Earlier releases have not kept the best scores of students apart.
             let has_other_students =
                 owner_of(course, name).folders(&all_work, name).len() > usize::from(saved.is_some());
             if has_other_students {

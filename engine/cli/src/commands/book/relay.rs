@@ -118,28 +118,29 @@ impl Labs {
                 start::require_same_lab(&place, found)?;
             }
             suspended::refuse(&place)?;
-            let mut notes = Vec::new();
-            if let Some(student) = &start.student
-                && let Err(refusal) = start::join_as(&screen, &place, student)
-            {
-                notes.push(refusal.message);
-                notes.extend(refusal.next);
-            }
-            return Ok(RunningLab { place, notes });
+            return join(&screen, place, start.student.as_deref());
         }
         let arguments = StartArguments {
             lab: name.to_owned(),
-            student: start.student,
+            student: start.student.clone(),
             pace: Some(start::Pace::Student),
             ..Default::default()
         };
         match start::continue_or_start(&screen, &self.global, &arguments, found?, &place) {
             Ok(started) => Ok(RunningLab { place, notes: started.into_messages() }),
             // Another page has started it at the same time.
-            Err(_) if place.is_running() => Ok(RunningLab { place, notes: Vec::new() }),
+            Err(_) if place.is_running() => join(&screen, place, start.student.as_deref()),
             Err(failure) => Err(failure),
         }
     }
+}
+
+/// Fails if the running lab has the work of another student than the page's.
+fn join(screen: &Screen, place: LabState, student: Option<&str>) -> Result<RunningLab, Failure> {
+    if let Some(student) = student {
+        start::join_as(screen, &place, student)?;
+    }
+    Ok(RunningLab { place, notes: Vec::new() })
 }
 
 /// Passes messages between the page and the lab until either ends. Reconnects when the lab restarts.

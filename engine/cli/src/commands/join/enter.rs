@@ -8,12 +8,12 @@ use labkit_course_files::handout;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Outcome, Screen, Style};
 use labkit_storage::files::cannot_read;
-use labkit_storage::{CourseKey, State, progress};
+use labkit_storage::{CourseKey, State, current_student};
 use labkit_text::{Text, text};
 
 use super::{JoinArguments, folder, in_folder, overview};
 use crate::arguments::Global;
-use crate::commands::{start, stop};
+use crate::commands::start;
 use crate::course;
 use crate::terminal::{has_person, print_raw};
 
@@ -111,11 +111,7 @@ fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
         if claims::try_claim(class, &place.saved_work()?)? {
             start::join_as(screen, &place, &class.id).unwrap_or_else(|failure| screen.warn(failure.message));
         } else {
-            stop::end(screen, &place, stop::Force::No)?;
-            screen.warn(text!(
-                "stopped {name}, because its work is not saved under your student ID",
-                name = place.name
-            ));
+            start::stop_lab_of_other_student(screen, &place)?;
         }
     }
     Ok(())
@@ -127,7 +123,7 @@ pub fn remember(class: &Membership) -> Result<(), Failure> {
         all.retain(|earlier| !earlier.is_for(&class.course));
         all.push(class.clone());
     })?;
-    progress::remember_student(&class.course, &class.id)
+    current_student::change(&class.course, &class.id)
 }
 
 pub fn fetch_course(

@@ -7,7 +7,7 @@ use labkit_live::Snapshot;
 use labkit_live::protocol::requests;
 use labkit_screen::{Failure, Screen};
 use labkit_storage::files::write_file;
-use labkit_storage::{Continues, LabState, Loaded, SavedWork, State, real_time};
+use labkit_storage::{LabState, Loaded, SavedWork, State, real_time};
 use labkit_text::text;
 use labkit_work::{Cause, Journal, Version, Work, WorkError};
 
@@ -35,7 +35,7 @@ pub fn run(
     let folder = if is_exam { exam_folder(class, lab) } else { folder(class).to_owned() };
     let found = course::find(&in_folder(global, &folder), lab)?;
     let state = State::open()?;
-    let saved = found.owner().open(screen, &state, &found.folder, &class.student(), Continues::Any)?;
+    let saved = found.owner().open(screen, &state, &found.folder, &class.student())?;
     let mut loaded = saved.migrate()?;
     let fetched = LabWork { membership: class, is_exam, saved: saved.clone() }.fetch()?;
     let chosen = if side == Side::Local { loaded.work.latest() } else { fetched.latest() };

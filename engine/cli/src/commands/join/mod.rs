@@ -201,7 +201,7 @@ fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) ->
 fn leave(screen: &Screen, class: &Membership) -> Outcome {
     send_rest(screen, &class.course);
     memberships::change(|all| all.retain(|joined| !joined.is_for(&class.course)))?;
-    labkit_storage::progress::remember_student(&class.course, "")?;
+    labkit_storage::current_student::change(&class.course, "")?;
     if screen.json {
         screen.print_json(&LeftJson { left: &class.title });
     } else {

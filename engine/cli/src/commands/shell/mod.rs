@@ -170,7 +170,8 @@ fn check_flags(screen: &Screen, arguments: &ShellArguments, place: &LabState) ->
     if arguments.pace.is_some() {
         screen.warn(text!("{name} is already running, and keeps its pace. To change it, stop the lab first"));
     }
-    arguments.student.as_deref().map_or(Ok(()), |student| start::join_as(screen, place, student))
+    let student = start::given_student(arguments.student.as_deref());
+    student.map_or(Ok(()), |student| start::join_as(screen, place, &student))
 }
 
 /// Fails if the command means another lab with the name of the running one. Without a course in this folder or in the

@@ -15,8 +15,8 @@ use labkit_storage::environment::variable;
 use labkit_storage::{ClusterRecord, LAB_VARIABLE, LabState, State, progress};
 use labkit_text::{Text, text};
 
+use super::StartArguments;
 use super::banner::{self, Started};
-use super::{StartArguments, student};
 use crate::arguments::Global;
 use crate::commands::stop;
 use crate::progress_bar::Progress;
@@ -109,7 +109,7 @@ fn options(
     context: &str,
 ) -> Result<InPlaceOptions, Failure> {
     // The manifests are graded with the variants of this ID.
-    let student = student::given(arguments).or_else(|| progress::remembered_student(&found.owner().course));
+    let student = arguments.given_student().or_else(|| progress::remembered_student(&found.owner().course));
     let mut live =
         LiveOptions::new(found.folder.clone(), student.filter(|id| !id.is_empty()), screen.language);
     live.pace = arguments.pace.unwrap_or_default().into();

@@ -12,7 +12,6 @@ use std::process::{Command, Stdio};
 
 use clap::Args;
 use labkit_class_client::{catch_up, memberships, send_rest, student_of};
-use labkit_commands::student::is_same_id;
 use labkit_course::{LabFolder, Mode};
 use labkit_course_files::SelectedLab;
 use labkit_daemon::background::{Announcement, announce, detach, open_log};
@@ -20,7 +19,8 @@ use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_write, executable};
-use labkit_storage::{Continues, LabState, RunLock, SavedWork, State};
+use labkit_storage::origin::Continues;
+use labkit_storage::{LabState, RunLock, SavedWork, State};
 use labkit_text::{Text, text};
 
 use crate::arguments::Global;
@@ -31,7 +31,7 @@ use plan::StartPlan;
 
 pub(super) use banner::{Started, print_connected};
 pub(super) use pace::Pace;
-pub(super) use student::join_as;
+pub(super) use student::{given_student, join_as, stop_lab_of_other_student};
 
 #[derive(Debug, Clone, Default, Args)]
 pub struct StartArguments {
@@ -63,6 +63,10 @@ pub struct StartArguments {
 }
 
 impl StartArguments {
+    fn given_student(&self) -> Option<String> {
+        given_student(self.student.as_deref())
+    }
+
     fn continues(&self) -> Continues {
         if self.fresh {
             Continues::Nothing
@@ -82,6 +86,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
     let place = state.lab(found.folder.name());
     if place.is_running() {
         require_same_lab(&place, &found)?;
+        if let Some(id) = arguments.given_student() {
+            student::require_own_lab(&place, &id)?;
+        }
         return Err(running_already(&place));
     }
     if let Some(context) = &arguments.cluster {
@@ -137,38 +144,45 @@ pub(super) fn continue_or_start(
     Ok(Started::new(&lab, ready, plan))
 }
 
-/// Merges the class server's work, and decides where the lab begins.
+/// Finds the student, merges the class server's work, and decides where the lab begins.
 fn plan_start(
     screen: &Screen,
     arguments: &StartArguments,
     found: &SelectedLab,
     continues: Continues,
 ) -> Result<StartPlan, Failure> {
-    let membership = memberships::find(&found.owner().course)?;
-    if let Some(class) = &membership
-        && student::given(arguments).is_some_and(|given| !is_same_id(&given, &class.id))
-    {
-        screen.warn(text!(
-            "this computer has joined the class as {id}, so your work is sent under that ID. If it is not yours, run labkit join with your own link",
-            id = class.id
-        ));
+    let mut student = arguments.given_student();
+    let has_chosen_work = arguments.continue_last || arguments.snapshot.is_some();
+    if student.is_none() && found.folder.lab.assigns_variants() && !has_chosen_work {
+        student = student::ask_before_exam(screen, found);
     }
-    let saved = open_saved_work(screen, arguments, found, continues)?;
+    let arguments = &StartArguments { student, ..arguments.clone() };
+    let owner = found.owner();
+    let membership = memberships::find(&owner.course)?;
+    if let Some(class) = &membership {
+        student::require_member(class, arguments.student.as_deref())?;
+    }
+    let saved = open_saved_work(screen, arguments, found)?;
     if let Some(membership) = &membership {
-        catch_up(screen, membership, found.owner().mode, &saved);
+        catch_up(screen, membership, owner.mode, &saved);
     }
-    StartPlan::of(screen, arguments, found, saved, continues)
+    let plan = StartPlan::of(arguments, found, saved, continues)?;
+    if membership.is_none()
+        && let Some(id) = plan.student.as_deref().filter(|id| !id.is_empty())
+    {
+        student::stop_labs_of_others(screen, &owner.course, id)?;
+    }
+    Ok(plan)
 }
 
 fn open_saved_work(
     screen: &Screen,
     arguments: &StartArguments,
     found: &SelectedLab,
-    continues: Continues,
 ) -> Result<SavedWork, Failure> {
     let owner = found.owner();
-    let student = student_of(&owner.course, student::given(arguments))?;
-    owner.open(screen, &State::open()?, &found.folder, &student, continues)
+    let student = student_of(&owner.course, arguments.given_student())?;
+    owner.open(screen, &State::open()?, &found.folder, &student)
 }
 
 pub(super) fn running_already(place: &LabState) -> Failure {
@@ -207,9 +221,9 @@ fn prepare(
     found: &SelectedLab,
 ) -> Result<(RunLock, StartPlan), Failure> {
     let running = claim(&State::open()?.lab(found.folder.name()))?;
-    let saved = open_saved_work(screen, arguments, found, arguments.continues())?;
+    let saved = open_saved_work(screen, arguments, found)?;
     running.occupy(found.owner(), &saved.name)?;
-    Ok((running, StartPlan::of(screen, arguments, found, saved, arguments.continues())?))
+    Ok((running, StartPlan::of(arguments, found, saved, arguments.continues())?))
 }
 
 fn claim(place: &LabState) -> Result<RunLock, Failure> {

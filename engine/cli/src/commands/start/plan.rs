@@ -8,8 +8,8 @@ use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Computer, LiveOptions, StartPoint};
 use labkit_screen::{Failure, Screen};
 use labkit_storage::files::cannot_read;
-use labkit_storage::origin::{Origin, continue_unfinished, last_attempt, resume};
-use labkit_storage::{Continues, LabState, Loaded, SavedWork, Summary, progress, real_time};
+use labkit_storage::origin::{Continues, Origin, continue_unfinished, last_attempt, resume};
+use labkit_storage::{LabState, Loaded, SavedWork, Summary, current_student, progress, real_time};
 use labkit_text::Text;
 
 use super::{Pace, StartArguments, student};
@@ -32,9 +32,8 @@ pub struct StartPlan {
 }
 
 impl StartPlan {
-    /// Decides where a lab begins. Before an exam, it may ask for the student's ID.
+    /// Decides where a lab begins.
     pub fn of(
-        screen: &Screen,
         arguments: &StartArguments,
         selected: &SelectedLab,
         saved: SavedWork,
@@ -52,17 +51,10 @@ impl StartPlan {
                 Err(_) => continue_unfinished(lab, &loaded),
             },
         };
-        let mut messages: Vec<Text> = message.into_iter().collect();
-        let mut student = student::given(arguments);
-        match from {
-            Origin::Beginning if lab.lab.assigns_variants() => {
-                student = student.or_else(|| student::ask_before_exam(screen, selected));
-                student::require(lab, student.as_deref())?;
-            }
-            Origin::Beginning => {}
-            Origin::Snapshot(_) | Origin::Attempt(_) => {
-                messages.extend(student::describe_correction(loaded.work.student(), student.as_deref()));
-            }
+        let messages = Vec::from_iter(message);
+        let student = arguments.given_student();
+        if matches!(from, Origin::Beginning) {
+            student::require(lab, student.as_deref())?;
         }
         Ok(StartPlan {
             student,
@@ -128,15 +120,17 @@ impl StartPlan {
         // The secret has a file of its own, so that the files with the work contain none.
         let computer = Computer { id: self.loaded.computer, secret: None, lab_argument };
         live.open_work(self.loaded.work, computer, real_time::date());
+        // This comes first, because a restored file would otherwise give the work the ID of its author.
+        if self.student.is_none() && !live.lab.lab.assigns_variants() {
+            live.set_student_if_none(progress::remembered_student(&owning_course));
+        }
         let restart = live.begin(point, real_time::date())?;
         if matches!(self.from, Origin::Snapshot(_)) {
             student::require(&live.lab, live.student().as_deref())?;
         }
-        match &self.student {
-            Some(id) => progress::remember_student(&owning_course, id)
-                .unwrap_or_else(|failure| screen.warn(failure.message)),
-            None if live.lab.lab.assigns_variants() => {}
-            None => live.set_student_if_none(progress::remembered_student(&owning_course)),
+        if let Some(id) = &self.student {
+            current_student::change(&owning_course, id)
+                .unwrap_or_else(|failure| screen.warn(failure.message));
         }
         Ok(DaemonOptions {
             live,

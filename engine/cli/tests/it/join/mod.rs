@@ -101,6 +101,17 @@ fn start(home: &Home) -> Value {
 }
 
 #[test]
+fn another_id_does_not_get_the_work_of_a_member() {
+    let instructor = course();
+    let laptop = Home::new();
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    join(&laptop, &server, "Kim");
+    let start_as = |id| laptop.run(&["start", "note", "--course", "small", "--student", id]);
+    start_as("Lee").exits_with(2).err_has(&["joined the class as Kim", "your own link"]);
+    start_as("kim").exits_with(0);
+}
+
+#[test]
 fn a_damaged_list_of_classes_is_reported() {
     let instructor = course();
     let laptop = Home::new();

@@ -15,7 +15,7 @@ use labkit_replay::{GradeOptions, grade};
 use labkit_reports::report::Report;
 use labkit_screen::Failure;
 use labkit_sim::watch;
-use labkit_storage::{progress, real_time, record};
+use labkit_storage::{current_student, progress, real_time, record};
 use labkit_text::Text;
 use labkit_work::Changes;
 
@@ -90,10 +90,12 @@ impl Host for MachineHost {
     }
 
     fn remember_student(&self, id: &str) -> Result<(), Text> {
-        let Some(occupant) = self.work.as_ref().and_then(|work| work.options.place.occupant()) else {
+        // In a class, the link decides who the student is.
+        let outside_class = self.work.as_ref().filter(|work| !work.options.live.is_in_class);
+        let Some(occupant) = outside_class.and_then(|work| work.options.place.occupant()) else {
             return Ok(());
         };
-        progress::remember_student(&occupant.owner.course, id).map_err(|failure| failure.message)
+        current_student::correct(&occupant.owner.course, id).map_err(|failure| failure.message)
     }
 
     fn status(&self) -> HostStatus {

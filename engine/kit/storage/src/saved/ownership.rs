@@ -7,9 +7,9 @@ use labkit_course::{LabFolder, Mode};
 use labkit_screen::{Failure, Screen};
 use labkit_text::{Text, text};
 
-use super::student::{Continues, Student};
+use super::student::Student;
 use super::{Loaded, SavedWork, copies, shared};
-use crate::course_key::KnownCourse;
+use crate::course_key::{CourseKey, KnownCourse};
 use crate::owner::Owner;
 use crate::state::State;
 
@@ -32,7 +32,7 @@ impl Owner {
         if folders.is_empty() {
             folders.extend(all.iter().filter(|saved| saved.name == lab && saved.owner().is_none()).cloned());
         }
-        student.select(&folders, Continues::Any).cloned()
+        student.select(&folders).cloned()
     }
 
     /// Returns the student's folder for a lab that is about to start. Creates, migrates and repairs it as necessary. The lab
@@ -43,7 +43,6 @@ impl Owner {
         state: &State,
         lab: &LabFolder,
         student: &Student,
-        continues: Continues,
     ) -> Result<SavedWork, Failure> {
         // Without the lock, as on a read-only disk, the lab starts all the same.
         let _lock = state.lock_data();
@@ -56,7 +55,7 @@ impl Owner {
         for saved in &folders {
             saved.store_value(OWNER, &owner);
         }
-        let saved = match student.select(&folders, continues) {
+        let saved = match student.select(&folders) {
             Some(saved) => saved.clone(),
             None => {
                 if let Some(advice) = student.advice(&folders, None).pop() {
@@ -98,6 +97,10 @@ fn report_and_repair(screen: &Screen, saved: &SavedWork, loaded: &Loaded) {
 impl SavedWork {
     fn owner(&self) -> Option<Owner<KnownCourse>> {
         self.load_value(OWNER)
+    }
+
+    pub(crate) fn course(&self) -> Option<CourseKey> {
+        self.owner()?.course.key()
     }
 
     /// Warns if the folder's course cannot be read. Its work is then sent to no class until the lab is started again.

@@ -1,7 +1,9 @@
 //! Keeps the work of students who share a computer apart. Each has a folder of their own for a lab.
 //!
-//! A member of a class claims a folder for good, in `class.json`. Any other folder belongs to the ID in its work, which the
-//! student can correct.
+//! A member of a class claims a folder for good, in `class.json`. Any other folder belongs to the ID in its work, which only
+//! `labkit student` corrects.
+//!
+//! Invariant: a student with an ID never gets work that has another one.
 
 use std::path::Path;
 
@@ -24,14 +26,6 @@ pub enum Student {
     Anonymous,
 }
 
-/// Which saved work a command continues. Continuing it under another ID corrects that ID.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Continues {
-    Nothing,
-    Unfinished,
-    Any,
-}
-
 #[derive(Serialize, Deserialize)]
 struct Claim {
     student: String,
@@ -41,20 +35,22 @@ struct Claim {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Suitability {
     Usable,
+    /// The lab was only opened, for example under a mistyped ID that was then corrected.
+    SameIdWithoutWork,
     SameId,
     Claimed,
 }
 
 impl Student {
     /// Finds the student's folder among those of one lab in one course. Of equally suitable ones, the latest wins.
-    pub fn select<'a>(&self, folders: &'a [SavedWork], continues: Continues) -> Option<&'a SavedWork> {
-        let rated = folders.iter().filter_map(|saved| Some((self.rate(saved, continues)?, saved)));
+    pub fn select<'a>(&self, folders: &'a [SavedWork]) -> Option<&'a SavedWork> {
+        let rated = folders.iter().filter_map(|saved| Some((self.rate(saved)?, saved)));
         let (_, best) = rated.max_by_key(|(suitability, saved)| (*suitability, copies::modified(saved)))?;
         Some(best)
     }
 
     /// Returns how well a folder suits the student, or `None` if it is somebody else's.
-    fn rate(&self, saved: &SavedWork, continues: Continues) -> Option<Suitability> {
+    fn rate(&self, saved: &SavedWork) -> Option<Suitability> {
         let claimant = saved.claimant();
         let (Student::Member(id) | Student::Named(id)) = self else {
             return claimant.is_none().then_some(Suitability::Usable);
@@ -65,17 +61,14 @@ impl Student {
         // The caller reports the error when it reads the folder.
         let Ok(loaded) = saved.read() else { return Some(Suitability::Usable) };
         let Some(author) = loaded.work.student() else { return Some(Suitability::Usable) };
-        if is_same_id(author, id) {
-            return Some(Suitability::SameId);
+        if !is_same_id(author, id) {
+            return None;
         }
-        let is_continued = match continues {
-            Continues::Nothing => false,
-            Continues::Unfinished => {
-                loaded.latest().is_some_and(|latest| latest.is_unfinished() && loaded.has_progress(&latest))
-            }
-            Continues::Any => !loaded.is_empty(),
-        };
-        (is_continued && matches!(self, Student::Named(_))).then_some(Suitability::Usable)
+        Some(if loaded.is_empty() { Suitability::SameIdWithoutWork } else { Suitability::SameId })
+    }
+
+    fn has_id(&self, other: &str) -> bool {
+        matches!(self, Student::Member(id) | Student::Named(id) if is_same_id(id, other))
     }
 
     /// Explains how to reach the work in the folders that were not selected, if it may be the student's after all.
@@ -108,7 +101,7 @@ impl Student {
                 file = shell_quoted(&file)
             ));
         };
-        if is_member {
+        if is_member || self.has_id(id) {
             return Some(kept_apart(lab, id, &saved.work_file()));
         }
         Some(text!(
@@ -125,6 +118,12 @@ impl SavedWork {
         self.load_value::<Claim>(CLAIM).map(|claim| claim.student)
     }
 
+    /// Whether the folder has the work of somebody else than the student with this ID.
+    pub fn is_of_other_student(&self, id: &str) -> bool {
+        let author = || Some(self.read().ok()?.work.student()?.to_owned());
+        self.claimant().or_else(author).is_some_and(|owner| !is_same_id(&owner, id))
+    }
+
     /// Gives the folder to a member of a class, unless it has one.
     pub fn claim(&self, id: &str) {
         if self.claimant().is_none() {
@@ -133,7 +132,7 @@ impl SavedWork {
     }
 }
 
-/// Tells a member of a class how to restore the work that was saved under another ID.
+/// Tells a student how to restore work that starting the lab with its ID would not open.
 pub(super) fn kept_apart(lab: &str, id: &str, file: &Path) -> Text {
     let file = file.display().to_string();
     text!(
