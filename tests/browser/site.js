@@ -47,9 +47,8 @@ export async function grade(lab, submission, file = "submission.yaml") {
   await writeFile(join(home, file), submission);
   const options = { cwd: home, env: { HOME: home }, maxBuffer: 2 ** 28 };
   // The exit code is 1 if points are missing.
-  const { stdout } = await promisify(execFile)(labkit, ["run", lab, "--submission", ".", "--json"], options).catch(
-    (error) => error,
-  );
+  const words = ["run", lab, "--submission", ".", "--unsandboxed-programs", "--time-limit", "600", "--json"];
+  const { stdout } = await promisify(execFile)(labkit, words, options).catch((error) => error);
   await rm(home, { recursive: true });
   return JSON.parse(stdout);
 }

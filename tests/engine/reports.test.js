@@ -41,7 +41,7 @@ function otherSubmissions(folder) {
 function gradeNatively({ course, lab, submission, seed }) {
   const folder = path.join(course, lab);
   const choice = submission === "solution" ? ["--solution"] : ["--submission", `${folder}/${submission}`];
-  const words = ["run", folder, ...choice, "--seed", String(seed), "--format", "json"];
+  const words = ["run", folder, ...choice, "--seed", String(seed), "--time-limit", "600", "--format", "json"];
   const run = spawnSync(labkit, words, { env: { HOME: home }, encoding: "utf8", maxBuffer: 1 << 28 });
   assert.equal(run.status, submission.startsWith("wrong/") ? 1 : 0, run.stderr);
   return run.stdout.trimEnd().split("\n");

@@ -90,8 +90,14 @@ fn probes_run_without_mutants_and_report_their_progress() {
         vec![Equivalent { mutants: vec!["without-step-2".to_owned()], because: "Nobody reads c.".into() }];
     let stages = Mutex::new(Vec::new());
     let progress = |stage: Text| stages.lock().push(stage.en);
-    let options =
-        LintOptions { seeds: 1, mutants: false, probes: true, executor: &in_order, progress: &progress };
+    let options = LintOptions {
+        seeds: 1,
+        mutants: false,
+        probes: true,
+        executor: &in_order,
+        progress: &progress,
+        sandbox: None,
+    };
     let result = lint_with(&lab, options);
     assert_eq!((result.problems.len(), result.mutants, result.probes), (0, 0, 2));
     assert_eq!(stages.into_inner()[3..], ["submissions: 4 of 4", "probes: 1 of 2", "probes: 2 of 2"]);

@@ -28,7 +28,14 @@ fn lint(setup: &str, checks: &str, solution: &str, probes: bool) -> LintResult {
     let files = [("lab.yaml", lab.as_str()), ("README.md", "{{task t}}\n"), ("solution/a.yaml", solution)];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into())).into());
     let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
-    let options = LintOptions { seeds: 1, mutants: !probes, probes, executor: &in_order, progress: &|_| {} };
+    let options = LintOptions {
+        seeds: 1,
+        mutants: !probes,
+        probes,
+        executor: &in_order,
+        progress: &|_| {},
+        sandbox: None,
+    };
     let result = lint_with(&lab, options);
     assert_eq!(result.problems, []);
     result
@@ -262,8 +269,14 @@ steps:
     let files = [("lab.yaml", lab), ("README.md", "{{task t}}\n"), ("solution/submission.yaml", solution)];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into())).into());
     let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
-    let options =
-        LintOptions { seeds: 1, mutants: true, probes: false, executor: &in_order, progress: &|_| {} };
+    let options = LintOptions {
+        seeds: 1,
+        mutants: true,
+        probes: false,
+        executor: &in_order,
+        progress: &|_| {},
+        sandbox: None,
+    };
     let result = lint_with(&lab, options);
     let survivors: Vec<&str> = result.survivors.iter().map(|survivor| survivor.mutant.as_str()).collect();
     assert_eq!(survivors, ["without-step-2"], "{result:#?}");

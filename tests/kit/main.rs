@@ -148,7 +148,14 @@ fn graded(lab: &LabFolder, submission: &Submission, seed: u64) -> Report {
 fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
     lint_with(
         lab,
-        LintOptions { seeds, mutants: true, probes: true, executor: &executor::in_order, progress: &|_| {} },
+        LintOptions {
+            seeds,
+            mutants: true,
+            probes: true,
+            executor: &executor::in_order,
+            progress: &|_| {},
+            sandbox: None,
+        },
     )
 }
 
@@ -162,6 +169,7 @@ fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
             probes: false,
             executor: &executor::in_order,
             progress: &|_| {},
+            sandbox: None,
         },
     )
 }

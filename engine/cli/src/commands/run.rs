@@ -1,5 +1,6 @@
 //! `labkit run`: grades a submission for each lab, in virtual time or on a real cluster, and prints the reports.
 
+use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -9,6 +10,7 @@ use labkit_course::variants::starting_seed;
 use labkit_course_files::{SelectedLab, is_authors, read_submission, require_submissions};
 use labkit_files::Access;
 use labkit_grader::Assignment;
+use labkit_grader::run::Replayer;
 use labkit_handout::require_checks;
 use labkit_live::BestScore;
 use labkit_real_cluster::require_portable_steps;
@@ -19,7 +21,7 @@ use labkit_storage::files::cannot_write;
 use labkit_storage::{last_run, progress};
 use labkit_text::text;
 
-use super::grade::install_interrupt_flag;
+use super::grade::{IsolationArguments, install_interrupt_flag};
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
 use crate::real_cluster::BuildArguments;
@@ -37,7 +39,7 @@ pub struct RunArguments {
     #[arg(long, conflicts_with = "submission")]
     pub solution: bool,
     /// Grade this submission: a manifest, a program's .js file, or a folder or ZIP file with those or with
-    /// submission.yaml. Programs run without a sandbox, so use `labkit grade` for other people's work.
+    /// submission.yaml. It has the limits and the sandbox of `labkit grade`.
     #[arg(long, value_name = "DIR")]
     pub submission: Option<PathBuf>,
     /// Seed for the variants and for any random choices that the submission does not record [default: the seed of the
@@ -52,6 +54,8 @@ pub struct RunArguments {
     pub cluster: Option<String>,
     #[command(flatten)]
     pub build: BuildArguments,
+    #[command(flatten)]
+    pub isolation: IsolationArguments,
     /// Also write the report to this file, as JSON unless --format is specified.
     #[arg(long, value_name = "FILE")]
     pub report: Option<PathBuf>,
@@ -78,18 +82,22 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
     let mut jobs = Vec::new();
     for lab in &labs {
         require_checks(&lab.folder)?;
-        jobs.push(Job::new(screen, arguments, lab)?);
+        jobs.push(Job::new(screen, global, arguments, lab)?);
     }
     let reports = match &arguments.cluster {
         Some(context) => grade_on_cluster(screen, arguments, context, &jobs)?,
-        None => grade_in_simulation(screen, arguments, &jobs),
+        None => grade_in_simulation(screen, arguments, &jobs)?,
     };
     show(screen, arguments, &reports)?;
     Ok(exit(&reports))
 }
 
 /// Grades the labs in parallel. Records a student's points, and keeps the last run for `labkit timeline`.
-fn grade_in_simulation(screen: &Screen, arguments: &RunArguments, jobs: &[Job<'_>]) -> Vec<Report> {
+fn grade_in_simulation(
+    screen: &Screen,
+    arguments: &RunArguments,
+    jobs: &[Job<'_>],
+) -> Result<Vec<Report>, Failure> {
     let bar = Progress::of_steps(screen, jobs.len() as u64);
     let queue = jobs.iter().enumerate().inspect(|(_, job)| {
         if jobs.len() > 1 {
@@ -103,7 +111,7 @@ fn grade_in_simulation(screen: &Screen, arguments: &RunArguments, jobs: &[Job<'_
         result
     });
     drop(bar);
-    let (reports, mut histories): (Vec<Report>, Vec<_>) = results.into_iter().unzip();
+    let (reports, mut histories): (Vec<Report>, Vec<_>) = results.into_iter().collect::<Result<_, _>>()?;
     for (job, report) in jobs.iter().zip(&reports) {
         if job.is_students {
             let best = BestScore::new(report.points, report.points_max);
@@ -113,7 +121,7 @@ fn grade_in_simulation(screen: &Screen, arguments: &RunArguments, jobs: &[Job<'_
     if let Some(history) = histories.pop().flatten() {
         last_run::store(&history.report, history.store.as_ref());
     }
-    reports
+    Ok(reports)
 }
 
 /// Grades one lab after the other. Nothing is applied unless all of them are portable.
@@ -157,6 +165,9 @@ pub fn exit(reports: &[Report]) -> Exit {
     }
 }
 
+/// A report, with the run for `labkit timeline` if it is the last one.
+type Graded = (Report, Option<RunHistory>);
+
 /// A lab, and the submission to grade in it.
 struct Job<'a> {
     lab: &'a SelectedLab,
@@ -165,21 +176,24 @@ struct Job<'a> {
     name: String,
     /// Whether the submission is a student's, and not one of the lab's own.
     is_students: bool,
+    /// Set for `--submission`, which can be anybody's. It is never replayed in this process.
+    replayer: Option<Replayer<'a>>,
 }
 
 impl<'a> Job<'a> {
     /// Selects the submission that the arguments name.
-    fn new(screen: &Screen, arguments: &RunArguments, found: &'a SelectedLab) -> Result<Job<'a>, Failure> {
+    fn new(
+        screen: &Screen,
+        global: &Global,
+        arguments: &'a RunArguments,
+        found: &'a SelectedLab,
+    ) -> Result<Job<'a>, Failure> {
         if let Some(folder) = &arguments.submission {
-            let submission = read_submission(screen, folder, found)?;
+            let replayer = arguments.isolation.replayer(screen, global, &arguments.labs[0], found, folder)?;
+            let submission = read_submission(screen, folder, &replayer)?;
             if submission.script.is_some() {
                 let message = text!("this submission is a script, which `labkit run` does not run");
                 return Err(Failure::usage(message).next("labkit grade LAB DIR --allow-scripts"));
-            }
-            if arguments.student.is_some() && submission.programs().next().is_some() {
-                screen.warn(text!(
-                    "`labkit run` runs programs without a sandbox; use `labkit grade` for other people's work"
-                ));
             }
             let name = folder.file_name().map(|name| name.to_string_lossy().into_owned());
             return Ok(Job {
@@ -187,6 +201,7 @@ impl<'a> Job<'a> {
                 is_students: !is_authors(folder, &submission, &found.folder),
                 submission,
                 name: name.unwrap_or_else(|| "submission".to_owned()),
+                replayer: Some(replayer),
             });
         }
         if arguments.solution && found.folder.is_students_copy {
@@ -200,7 +215,13 @@ impl<'a> Job<'a> {
             (&found.folder.start, "start")
         };
         require_submissions([&found.folder], |submission| submission == name)?;
-        Ok(Job { lab: found, submission: submission.clone(), name: name.to_owned(), is_students: false })
+        Ok(Job {
+            lab: found,
+            submission: submission.clone(),
+            name: name.to_owned(),
+            is_students: false,
+            replayer: None,
+        })
     }
 
     fn options(&self, arguments: &RunArguments) -> GradeOptions {
@@ -224,29 +245,35 @@ impl<'a> Job<'a> {
     }
 
     /// Grades the submission in the simulation. A named student's work is graded as `labkit grade` would.
-    fn grade(&self, arguments: &RunArguments, with_history: bool) -> (Report, Option<RunHistory>) {
-        let lab = &self.lab.folder;
-        let student = arguments.student.as_deref();
+    fn grade(&self, arguments: &RunArguments, with_history: bool) -> Result<Graded, Failure> {
         let options = self.options(arguments);
-        let replay = |options: &GradeOptions| {
-            if with_history {
-                let (report, history) =
-                    Grading::of(lab, &self.submission, options).run(Keep::History).into_history(lab, options);
-                (report, Some(history))
-            } else {
-                (grade(lab, &self.submission, options), None)
-            }
-        };
-        let student = match student {
+        let student = match &arguments.student {
             Some(student) if self.is_students => student,
-            _ => return replay(&options),
+            _ => return self.replay(&options, with_history),
         };
-        let assignment = Assignment {
-            aliases: vec![student.to_owned()],
-            class_ids: Default::default(),
-            is_required: false,
+        let assignment =
+            Assignment { aliases: vec![student.clone()], class_ids: Default::default(), is_required: false };
+        // The assignment may ask for a second run, with other variants.
+        let first_failure = OnceCell::new();
+        let graded = assignment.grade(&self.lab.folder, &self.submission, options, |options| {
+            self.replay(options, with_history).unwrap_or_else(|failure| {
+                first_failure.get_or_init(|| failure);
+                (Report::default(), None)
+            })
+        });
+        first_failure.into_inner().map_or(Ok(graded), Err)
+    }
+
+    fn replay(&self, options: &GradeOptions, with_history: bool) -> Result<Graded, Failure> {
+        let lab = &self.lab.folder;
+        let (report, history) = match &self.replayer {
+            Some(replayer) => replayer.history(&self.submission, options)?,
+            None if with_history => {
+                Grading::of(lab, &self.submission, options).run(Keep::History).into_history(lab, options)
+            }
+            None => return Ok((grade(lab, &self.submission, options), None)),
         };
-        assignment.grade(lab, &self.submission, options, replay)
+        Ok((report, Some(history)))
     }
 }
 

@@ -85,6 +85,7 @@ fn check_question(lab: &LabFolder) {
         probes: false,
         executor: &in_order,
         progress: &|_| {},
+        sandbox: None,
     };
     assert_eq!(lint_with(lab, options).problems, []);
     assert!(lab.lab.tasks[0].explanation.is_some());

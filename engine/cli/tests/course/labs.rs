@@ -38,8 +38,14 @@ fn check_solution(lab: &LabFolder) {
 fn check_submissions(lab: &LabFolder) {
     let seeds = seeds(1, 1);
     let is_soak = seeds > 1;
-    let options =
-        LintOptions { seeds, mutants: is_soak, probes: is_soak, executor: &in_order, progress: &|_| {} };
+    let options = LintOptions {
+        seeds,
+        mutants: is_soak,
+        probes: is_soak,
+        executor: &in_order,
+        progress: &|_| {},
+        sandbox: None,
+    };
     let result = lint_with(lab, options);
     assert_eq!(result.problems, []);
     assert_eq!(result.warnings, []);

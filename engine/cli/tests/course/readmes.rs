@@ -224,7 +224,7 @@ impl Walkthrough {
         if clients != Clients::Real {
             return;
         }
-        let graded = self.home.json(&["run", lab, "--submission", "handin", "--student", STUDENT]);
+        let graded = self.home.replay(lab, "handin", STUDENT);
         let file = || self.home.read("handin/submission.yaml");
         assert_eq!(marks(&graded), marks(&live), "{}\n{}", graded["tasks"], file());
     }

@@ -84,6 +84,13 @@ impl Home {
         serde_json::from_str(&ran.out).unwrap_or_else(|error| panic!("{error}: {ran:?}"))
     }
 
+    /// Returns the report of a student's submission. It needs no bubblewrap, and has time enough for a debug build.
+    #[track_caller]
+    pub fn replay(&self, lab: &str, submission: &str, student: &str) -> Value {
+        let flags = ["--unsandboxed-programs", "--time-limit", "600"];
+        self.json(&[&["run", lab, "--submission", submission, "--student", student], &flags[..]].concat())
+    }
+
     #[track_caller]
     pub fn read(&self, path: &str) -> String {
         std::fs::read_to_string(self.path().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))

@@ -1,5 +1,7 @@
 //! Tests the instructor's commands with the lab of `labkit new lab --program`.
 
+use std::os::unix::fs::PermissionsExt;
+
 use serde_json::Value;
 
 use crate::class::row;
@@ -27,7 +29,7 @@ fn a_new_lab_with_a_program_passes_lint() {
 #[test]
 fn an_edit_of_the_solution_runs_only_from_the_folder_of_its_lab() {
     let (home, _) = with_lab();
-    let run = |path: &str| home.run(&["run", "./keys", "--submission", path]);
+    let run = |path: &str| home.run_with("PATH", "/nowhere", &["run", "./keys", "--submission", path]);
     run("keys/wrong/ignores-errors").exits_with(1).out_has(&["4/10"]);
 
     let edit = home.read("keys/wrong/ignores-errors/submission.yaml");
@@ -95,4 +97,59 @@ fn source_files_are_graded_in_the_sandbox() {
     }
     assert!(row(&class, "kim").get("warnings").is_none() && class["copies"][0].is_null(), "{class}");
     home.run(&["run", "./keys", "--submission", "class/twice"]).exits_with(2).err_has(&["a.js, b.js"]);
+}
+
+/// Returns a `PATH` whose bubblewrap adds a line to the file `sandboxes` for each worker.
+fn path_with_counted_sandboxes(home: &Home) -> String {
+    let installed = labkit_test_host::find_program("bwrap").unwrap();
+    let log = home.write("sandboxes", "");
+    let script = format!(
+        "#!/bin/sh\ncase \"$*\" in *grade-worker*) echo worker >> '{}';; esac\nexec '{}' \"$@\"\n",
+        log.display(),
+        installed.display()
+    );
+    let wrapper = home.write("bin/bwrap", script);
+    std::fs::set_permissions(&wrapper, std::fs::Permissions::from_mode(0o755)).unwrap();
+    format!("{}:/usr/bin:/bin", home.path().join("bin").display())
+}
+
+#[test]
+fn run_keep_and_lint_replay_a_students_program_in_the_sandbox() {
+    if !has_bubblewrap() {
+        return;
+    }
+    let (home, solution) = with_lab();
+    home.write("kim/passwords.js", format!("// mine\n{solution}"));
+    let path = path_with_counted_sandboxes(&home);
+    let run = |words: &[&str]| {
+        home.write("sandboxes", "");
+        let ran = home.run_with("PATH", &path, words).exits_with(0);
+        assert_eq!(home.read("sandboxes"), "worker\n", "{words:?}");
+        ran
+    };
+    run(&["run", "./keys", "--submission", "kim"]).out_has(&["10/10"]);
+    home.run(&["timeline", "--last"]).exits_with(0).out_has(&["secret"]);
+    run(&["keep", "./keys", "kim", "--right", "other"]).out_has(&["10 of 10"]);
+    run(&["run", "./keys", "--submission", "keys/right/other"]);
+    run(&["lint", "./keys", "--quick", "--seeds", "1"]);
+}
+
+#[test]
+fn without_a_sandbox_a_students_program_runs_only_if_the_user_trusts_it() {
+    let (home, _) = with_lab();
+    home.write("kim.js", home.read("keys/passwords.js"));
+    let run = |words: &[&str]| home.run_with("PATH", "/nowhere", words);
+    let keep = ["keep", "./keys", "kim.js", "--wrong", "idle"];
+    for words in [&keep[..], &["run", "./keys", "--submission", "kim.js"]] {
+        let refused = run(words).exits_with(1).err_has(&["bubblewrap", "--unsandboxed-programs"]);
+        assert_eq!(refused.out, "");
+    }
+    run(&[&keep[..], &["--unsandboxed-programs"]].concat()).exits_with(0);
+
+    let lint = ["lint", "./keys", "--quick", "--seeds", "1"];
+    run(&lint).exits_with(1).out_has(&["delete wrong/idle/UNTRUSTED"]);
+    let replay = ["run", "./keys", "--submission", "keys/wrong/idle"];
+    run(&replay).exits_with(1).err_has(&["bubblewrap"]);
+    std::fs::remove_file(home.path().join("keys/wrong/idle/UNTRUSTED")).unwrap();
+    run(&replay).exits_with(1).out_has(&["/10 points"]);
 }

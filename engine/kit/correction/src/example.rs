@@ -11,6 +11,7 @@ use labkit_reports::report::Report;
 use labkit_screen::Failure;
 use labkit_steps::Step;
 use labkit_text::{Text, text};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::anonymous::without_names;
@@ -24,8 +25,24 @@ pub struct StudentWork {
     pub names: Vec<String>,
 }
 
+/// The folder of a lab that an example is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ExampleKind {
+    Right,
+    Wrong,
+}
+
+impl ExampleKind {
+    pub fn role(self, name: &str) -> Role<'_> {
+        match self {
+            ExampleKind::Right => Role::Right(name),
+            ExampleKind::Wrong => Role::Wrong(name),
+        }
+    }
+}
+
 /// A right or a wrong solution. It has only the student's objects, steps and answers: no comment and no other file.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub struct Example {
     /// The contents, by their paths in the solution's folder.
     pub files: BTreeMap<String, String>,
@@ -64,8 +81,11 @@ impl From<ExampleError> for Failure {
 }
 
 impl Example {
-    /// Grades a student's work, checks that it earns the points that its role requires, and converts it to files.
-    pub fn of(lab: &LabFolder, work: StudentWork, role: Role<'_>) -> Result<Example, ExampleError> {
+    /// Grades a student's work, checks that it earns the points that its kind requires, and converts it to files. This
+    /// runs the student's programs, so only a worker of the grader may call it.
+    pub fn of(lab: &LabFolder, work: StudentWork, kind: ExampleKind) -> Result<Example, ExampleError> {
+        // The name plays no part in the points.
+        let role = kind.role("");
         let StudentWork { submission, seed, names } = work;
         if submission.script.is_some() {
             return Err(ExampleError::Script);

@@ -11,5 +11,5 @@ mod comparison;
 mod example;
 mod solution;
 
-pub use example::{Example, ExampleError, StudentWork};
+pub use example::{Example, ExampleError, ExampleKind, StudentWork};
 pub use solution::SolutionObjects;

@@ -3,6 +3,8 @@
 use std::path::Path;
 
 use labkit_course::{LabFolder, Submission};
+use labkit_grader::counted_version;
+use labkit_grader::run::Replayer;
 use labkit_live::session::{load_submission, load_submission_in_lab};
 use labkit_screen::{Failure, Screen};
 use labkit_submission_files::SubmissionFiles;
@@ -13,12 +15,11 @@ use labkit_text::{Text, text};
 
 use crate::folder_files::FolderFiles;
 use crate::locate::with_folder;
-use crate::selected_lab::SelectedLab;
 
 /// Loads a student's submission from a folder, a ZIP file or a single file. It may consist of the sources of programs, of
-/// manifests, or of a submission.yaml.
-pub fn read_submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<Submission, Failure> {
-    let lab = &found.folder;
+/// manifests, or of a submission.yaml. Of an export, the replayer finds the version that counts.
+pub fn read_submission(screen: &Screen, path: &Path, replayer: &Replayer<'_>) -> Result<Submission, Failure> {
+    let lab = replayer.lab();
     let shown = path.display();
     let Ok(canonical) = path.canonicalize() else {
         let message = text!("there is no folder {shown}");
@@ -41,7 +42,7 @@ pub fn read_submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Res
         }
         return Ok(manifests.homework.submission);
     }
-    read_submission_file(screen, path, &canonical, lab)
+    read_submission_file(screen, path, &canonical, replayer)
 }
 
 /// Fails if the submission is a program that runs as a process of its own, which only `labkit trial` can grade.
@@ -58,8 +59,9 @@ fn read_submission_file(
     screen: &Screen,
     path: &Path,
     canonical: &Path,
-    lab: &LabFolder,
+    replayer: &Replayer<'_>,
 ) -> Result<Submission, Failure> {
+    let lab = replayer.lab();
     let shown = path.display();
     let is_archive = canonical.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
     let is_container = canonical.is_dir() || is_archive;
@@ -76,8 +78,10 @@ fn read_submission_file(
     let folder = if is_container { path } else { path.parent().unwrap_or(Path::new("")) };
     let read = match lab_around(canonical) {
         Some(lab_folder) => load_submission_in_lab(&files, &FolderFiles::new(lab_folder), &lab.lab),
-        None => labkit_grader::counted_submission(&files, lab)
-            .unwrap_or_else(|| load_submission(&files, "", &lab.lab)),
+        None => match counted_version(&files, lab, |version, options| replayer.report(version, options))? {
+            Some(version) => load_submission(&version, "", &lab.lab),
+            None => load_submission(&files, "", &lab.lab),
+        },
     };
     read.map_err(|problems| Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
 }

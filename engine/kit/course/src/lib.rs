@@ -34,10 +34,10 @@ pub use key_seed::KeySeed;
 pub use lab::{ApiVersion, Lab, PictureView};
 pub use load::{
     BuiltInCourse, CHAPTERS, EditedCourse, Homework, LabFolder, LabLock, LabOutline, LoadedCourse, Lock,
-    MergedDefinition, Page, PolicyFile, add_lab_to_course, decode_source, drill_files, is_of_solutions,
-    load_course, load_course_file, load_drills, load_images, load_lab, load_lab_by_name, load_lab_names,
-    load_outline, load_pages, load_student_submission, manifest_files, merged_definition, parse_answer,
-    parse_lab, renamed_copy, with_built_in,
+    MergedDefinition, Page, PolicyFile, UNTRUSTED_FILE, add_lab_to_course, decode_source, drill_files,
+    is_of_solutions, load_course, load_course_file, load_drills, load_images, load_lab, load_lab_by_name,
+    load_lab_names, load_outline, load_pages, load_student_submission, manifest_files, merged_definition,
+    parse_answer, parse_lab, renamed_copy, with_built_in,
 };
 pub use mode::Mode;
 pub use real_cluster::{PodSecurity, RealClusterSpec, SimulatedPart};

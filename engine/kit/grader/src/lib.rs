@@ -60,7 +60,7 @@ pub use gradebook::{
     Overview, Remedy, Review, Row, Status, Ungraded, WrittenFiles, WrittenMark,
 };
 pub use grading::{Event, Grading};
-pub use history::counted_submission;
+pub use history::counted_version;
 pub use labkit_roster::{Enrollment, Roster, Student};
 pub use labkit_submission_files::printable::readable;
 pub use limits::Limits;

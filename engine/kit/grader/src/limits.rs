@@ -13,6 +13,9 @@ const OPEN_FILES: u64 = 64;
 /// CPU time for reading the lab, before the first submission.
 const START_CPU_SECONDS: u64 = 60;
 
+/// The most by which a long run multiplies its time limit: once for each half hour of at most eight hours.
+pub(crate) const TIME_FACTOR_MAX: u32 = 16;
+
 /// What one submission may use.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {

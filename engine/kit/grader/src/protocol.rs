@@ -1,12 +1,15 @@
-//! The protocol between the grader and its worker processes: one JSON document per line, a [`GradeRequest`] on
-//! the worker's stdin, a [`Message`] on its stdout.
+//! The protocol between the grader and its worker processes: one JSON document per line, a [`GradeRequest`] or a
+//! [`SingleRequest`] on the worker's stdin, a [`Message`] on its stdout.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 
+use labkit_correction::{Example, ExampleKind};
 use labkit_course::Submission;
+use labkit_live::protocol::ErrorReply;
+use labkit_replay::GradeOptions;
 use labkit_reports::copies::Fingerprint;
-use labkit_reports::report::Outcome;
+use labkit_reports::report::{Outcome, Report};
 use labkit_submission_files::kept::Kept;
 use labkit_text::{Language, Text};
 use labkit_work::Version;
@@ -103,6 +106,49 @@ pub struct CommandWork {
     pub notes: Vec<String>,
 }
 
+/// A request of a command that works with one submission, and has read it.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct SingleRequest {
+    pub source: Source,
+    pub purpose: Purpose,
+}
+
+/// How the submission of a [`SingleRequest`] reaches the worker.
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Source {
+    Sent(Box<Submission>),
+    /// The worker reads the plain manifests at this path.
+    Manifests(OsString),
+}
+
+/// What a [`SingleRequest`] asks for.
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Purpose {
+    Report(GradeOptions),
+    /// The report, and the run for `labkit timeline`.
+    History(GradeOptions),
+    /// A right or a wrong solution for the lab, without these names of the student.
+    Example {
+        seed: u64,
+        names: Vec<String>,
+        kind: ExampleKind,
+    },
+}
+
+/// The reply to a [`SingleRequest`].
+#[derive(Debug, Serialize, Deserialize)]
+pub enum SingleAnswer {
+    Report(Box<Report>),
+    History {
+        report: Box<Report>,
+        /// The report without what the student may not see.
+        shown: Box<Report>,
+        store_base64: Option<String>,
+    },
+    Example(Box<Example>),
+    Failed(ErrorReply),
+}
+
 /// A line that a worker writes.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Message {
@@ -138,6 +184,7 @@ pub enum Answer {
     Program(Box<WithProgram>),
     Command(Box<CommandWork>),
     Portable(Box<PortableWork>),
+    Single(Box<SingleAnswer>),
     /// The submission is invalid.
     Refused {
         problems: Vec<String>,

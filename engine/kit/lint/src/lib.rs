@@ -38,7 +38,7 @@ mod subject;
 pub use actions::manifests;
 pub use drill_selection::DrillSelection;
 pub use free::{FreeSummary, FreeValue, Freedom, Weight};
-pub use lint::{LintOptions, LintResult, lint_with};
+pub use lint::{LintOptions, LintResult, SandboxedReplay, lint_with};
 pub use lint_drills::{lint_drill, lint_drills};
 pub use lint_languages::{lint_languages, misnamed_pages};
 pub use lint_numbers::lint_numbers;

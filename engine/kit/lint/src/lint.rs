@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 
 use labkit_checks::{Timing, refused_by_form};
-use labkit_course::{ApiVersion, LabFolder, Submission, kubeadm};
-use labkit_replay::{GradedRun, Grading, Keep, Observation, for_verdicts, grade};
+use labkit_course::{ApiVersion, LabFolder, Submission, UNTRUSTED_FILE, kubeadm};
+use labkit_replay::{GradeOptions, GradedRun, Grading, Keep, Observation, for_verdicts, grade};
 use labkit_reports::report::{GapReport, Pasted, Report, Verdict};
 use labkit_text::{Text, text};
 use serde::Serialize;
@@ -43,7 +43,12 @@ pub struct LintOptions<'a> {
     pub executor: Executor<'a>,
     /// Called whenever a job has finished, with a text such as `mutants: 3 of 40`.
     pub progress: &'a (dyn Fn(Text) + Sync),
+    /// Without it, each [untrusted](LabFolder::is_untrusted) submission is a problem.
+    pub sandbox: Option<SandboxedReplay<'a>>,
 }
+
+/// Grades a submission in a sandbox, or returns why it has no report.
+pub type SandboxedReplay<'a> = &'a (dyn Fn(&Submission, &GradeOptions) -> Result<Report, Text> + Sync);
 
 /// Result of linting a lab.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -108,7 +113,8 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     }
     result.problems.extend(differing_commands(lab));
     let executor = options.stage(text!("submissions", context = "stage of lint"));
-    let OwnRuns { mut failed, solved, refused_answers } = grade_own(lab, &executor, &mut result);
+    let OwnRuns { mut failed, solved, refused_answers } =
+        grade_own(lab, &executor, options.sandbox, &mut result);
     for RefusedAnswer { check, answer } in refused_answers {
         if lab.solution.equivalent.iter().any(|equivalent| equivalent.mutants.contains(&check)) {
             continue;
@@ -279,11 +285,16 @@ struct RunSummary {
 }
 
 impl Job<'_> {
-    fn run(&self, lab: &LabFolder) -> RunSummary {
+    fn run(&self, lab: &LabFolder, sandbox: Option<SandboxedReplay<'_>>) -> RunSummary {
         let OwnSubmission { name, submission, .. } = self.own;
         let options = for_verdicts(name, self.seed);
         let mut summary = RunSummary::default();
-        let report = if self.is_solution && self.seed == SEED {
+        let report = if lab.is_untrusted(submission) {
+            match grade_untrusted(sandbox, name, submission, &options) {
+                Ok(report) => report,
+                Err(problem) => return RunSummary { problems: vec![problem], ..summary },
+            }
+        } else if self.is_solution && self.seed == SEED {
             let GradedRun { report, observation, .. } =
                 Grading::of(lab, submission, &options).run(Keep::Observation);
             summary.observation = Some(observation);
@@ -302,6 +313,20 @@ impl Job<'_> {
         }
         summary
     }
+}
+
+fn grade_untrusted(
+    sandbox: Option<SandboxedReplay<'_>>,
+    name: &str,
+    submission: &Submission,
+    options: &GradeOptions,
+) -> Result<Report, Text> {
+    let replay = sandbox.ok_or_else(|| text!("there is no sandbox"));
+    replay.and_then(|replay| replay(submission, options)).map_err(|why| {
+        text!(
+            "{name} has a student's program, and was not graded. To run it without a sandbox, read it, and delete {name}/{UNTRUSTED_FILE}. The reason: {why}"
+        )
+    })
 }
 
 /// Lists the submissions to grade. The first one does nothing: it is `start`, or else `nothing`.
@@ -344,11 +369,16 @@ fn jobs<'a>(lab: &LabFolder, submissions: &'a [OwnSubmission<'a>], seeds: u64) -
 }
 
 /// Grades the lab's own submissions, and one that does nothing, on all seeds.
-fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) -> OwnRuns {
+fn grade_own(
+    lab: &LabFolder,
+    executor: Executor<'_>,
+    sandbox: Option<SandboxedReplay<'_>>,
+    result: &mut LintResult,
+) -> OwnRuns {
     let nothing = Submission::new(lab.name());
     let submissions = own_submissions(lab, &nothing);
     let jobs = jobs(lab, &submissions, result.seeds);
-    let summaries = executor::map(executor, &jobs, |job| job.run(lab));
+    let summaries = executor::map(executor, &jobs, |job| job.run(lab, sandbox));
     result.runs += jobs.len() as u64;
 
     // A gap can name a pod, which has another name with each seed, so only one run reports its gaps.

@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use labkit_course_files::as_path;
-use labkit_grader::Limits;
 use labkit_grader::printing::Format;
-use labkit_grader::run::{MEMORY_MIB, RunOptions, SHARD_VARIABLE, TIME_LIMIT_SECONDS};
+use labkit_grader::run::{RunOptions, SHARD_VARIABLE};
 use labkit_reports::report::Visibility;
 use labkit_screen::Failure;
 use labkit_text::{Language, text};
 
+use super::IsolationArguments;
 use crate::arguments::Global;
 use crate::parallel;
 use crate::real_cluster::BuildArguments;
@@ -99,9 +99,8 @@ pub struct GradeArguments {
     /// Run submitted scripts in a sandbox without network access. Requires bubblewrap.
     #[arg(long, conflicts_with = "on")]
     pub allow_scripts: bool,
-    /// Run submitted programs without a sandbox. Use this only in a container or on a machine that holds nothing of value.
-    #[arg(long)]
-    pub unsandboxed_programs: bool,
+    #[command(flatten)]
+    pub isolation: IsolationArguments,
     /// A folder that submitted controllers in other languages can read, such as a virtual environment of Python. Its bin/ is
     /// in their PATH. Can be repeated.
     #[arg(long, value_name = "DIR", conflicts_with = "on")]
@@ -109,12 +108,6 @@ pub struct GradeArguments {
     /// Ignore self-reported observations from the student's own run, and grade only the replayed run.
     #[arg(long)]
     pub replay_only: bool,
-    /// CPU time limit per submission, in seconds for each half hour of its run.
-    #[arg(long, value_name = "SECONDS", default_value_t = TIME_LIMIT_SECONDS, value_parser = clap::value_parser!(u64).range(1..=3600))]
-    pub time_limit: u64,
-    /// Memory limit per submission, in MiB.
-    #[arg(long, value_name = "MIB", default_value_t = MEMORY_MIB, value_parser = clap::value_parser!(u64).range(16..=65_536))]
-    pub memory: u64,
     /// Number of seconds to wait for a worker to respond [default: four times the time limit, plus 30].
     #[arg(long = "patience", value_name = "SECONDS", hide = true)]
     pub answer_timeout: Option<u64>,
@@ -150,12 +143,12 @@ impl GradeArguments {
             shards: self.shards,
             shard_index: std::env::var(SHARD_VARIABLE).ok().and_then(|index| index.parse().ok()),
             jobs: self.jobs.and_then(|jobs| usize::try_from(jobs).ok()).unwrap_or_else(parallel::cores),
-            limits: Limits { cpu_seconds: self.time_limit, memory_mib: self.memory },
+            limits: self.isolation.limits(),
             answer_timeout: self.answer_timeout.map(Duration::from_secs),
             renewed_after: self.renewed_after,
             replay_only: self.replay_only,
             allow_scripts: self.allow_scripts,
-            unsandboxed_programs: self.unsandboxed_programs,
+            unsandboxed_programs: self.isolation.unsandboxed_programs,
             tools: self.tools.clone(),
             clusters: self.build.with_contexts(&self.cluster),
         }
@@ -235,4 +228,7 @@ pub struct WorkerArguments {
     /// Run the trials of one controller in another language.
     #[arg(long)]
     pub command: bool,
+    /// Replay one submission for another command than `labkit grade`.
+    #[arg(long, conflicts_with = "command")]
+    pub single: bool,
 }

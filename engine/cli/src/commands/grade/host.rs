@@ -2,13 +2,13 @@
 
 use std::ffi::OsString;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use labkit_course::LoadedCourse;
 use labkit_course_files::{as_path, course_above, course_files};
 use labkit_grader::run::{Host, LabSource, WorkerCommand};
-use labkit_grader::{Event, Grading, Pool, StartError};
+use labkit_grader::{Event, Grading, Limits, Pool, StartError};
 use labkit_screen::layout::truncate;
 use labkit_screen::{Failure, Screen};
 use labkit_storage::files::executable;
@@ -32,25 +32,12 @@ impl Host for GradeHost<'_> {
     }
 
     fn lab_source(&self, lab: &str) -> Result<LabSource, Failure> {
-        let course_folder = course::folder(self.global)?;
         let lab_folder = as_path(lab).and_then(|path| path.canonicalize().ok());
-        let files = course_files(lab_folder.as_deref().map_or(course_folder.as_deref(), Path::parent));
-        let enclosing_course = lab_folder.as_deref().and_then(course_above);
-        let course_files = course_files(enclosing_course.as_deref().or(course_folder.as_deref()));
-        Ok(LabSource { course_folder, lab_folder, files, course_files })
+        Ok(lab_source(course::folder(self.global)?, lab_folder))
     }
 
-    /// The workers run this program as `labkit grade-worker`.
     fn worker_command(&self, lab: &str) -> Result<WorkerCommand, Failure> {
-        let memory = format!("--memory={}", self.arguments.memory);
-        let seconds = format!("--time-limit={}", self.arguments.time_limit);
-        let words = ["--lang", self.screen.language.code(), "grade-worker", &memory, &seconds];
-        let course_flag = self.global.course.iter().flat_map(|course| ["--course".into(), course.into()]);
-        Ok(WorkerCommand {
-            program: executable()?,
-            arguments: words.into_iter().map(OsString::from).collect(),
-            lab: [OsString::from(lab)].into_iter().chain(course_flag).collect(),
-        })
+        worker_command(self.screen, self.global.course.as_deref(), lab, self.arguments.isolation.limits())
     }
 
     fn grade(
@@ -102,4 +89,30 @@ progress.step();
     fn warn(&self, warning: Text) {
         self.screen.warn(warning);
     }
+}
+
+/// Finds the files of a lab. `lab_folder` is canonical, and set only if the lab was selected by its path.
+pub(super) fn lab_source(course_folder: Option<PathBuf>, lab_folder: Option<PathBuf>) -> LabSource {
+    let files = course_files(lab_folder.as_deref().map_or(course_folder.as_deref(), Path::parent));
+    let enclosing_course = lab_folder.as_deref().and_then(course_above);
+    let course_files = course_files(enclosing_course.as_deref().or(course_folder.as_deref()));
+    LabSource { course_folder, lab_folder, files, course_files }
+}
+
+/// The workers run this program as `labkit grade-worker`.
+pub(super) fn worker_command(
+    screen: &Screen,
+    course: Option<&Path>,
+    lab: &str,
+    limits: Limits,
+) -> Result<WorkerCommand, Failure> {
+    let memory = format!("--memory={}", limits.memory_mib);
+    let seconds = format!("--time-limit={}", limits.cpu_seconds);
+    let words = ["--lang", screen.language.code(), "grade-worker", &memory, &seconds];
+    let course_flag = course.into_iter().flat_map(|course| ["--course".into(), course.into()]);
+    Ok(WorkerCommand {
+        program: executable()?,
+        arguments: words.into_iter().map(OsString::from).collect(),
+        lab: [OsString::from(lab)].into_iter().chain(course_flag).collect(),
+    })
 }

@@ -3,17 +3,17 @@
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use labkit_correction::{Example, StudentWork};
+use labkit_correction::{Example, ExampleKind, StudentWork};
 use labkit_course_files::read_submission;
 use labkit_files::{Files, read_files, replace_files};
 use labkit_grader::LocatedSubmission;
-use labkit_lint::own_submission::Role;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::folder_failure;
 use labkit_storage::replaced;
 use labkit_text::text;
 use serde::Serialize;
 
+use super::IsolationArguments;
 use crate::arguments::Global;
 use crate::commands::submission_folder;
 use crate::course;
@@ -40,6 +40,8 @@ pub struct KeepArguments {
     /// Replace an existing submission.
     #[arg(long)]
     force: bool,
+    #[command(flatten)]
+    isolation: IsolationArguments,
 }
 
 #[derive(Serialize)]
@@ -55,11 +57,11 @@ struct JsonOutput<'a> {
 pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outcome {
     let found = course::find(global, &arguments.lab)?;
     let lab = &found.folder;
-    let role = match &arguments.right {
-        Some(name) => Role::Right(name),
-        None => Role::Wrong(arguments.wrong.as_deref().expect("clap requires one of them")),
+    let (kind, name) = match &arguments.right {
+        Some(name) => (ExampleKind::Right, name),
+        None => (ExampleKind::Wrong, arguments.wrong.as_ref().expect("clap requires one of them")),
     };
-    let inside = role.folder(lab)?;
+    let inside = kind.role(name).folder(lab)?;
     let Some(folder) = found.authors_folder().map(|folder| folder.join(&inside)) else {
         return Err(Failure::usage(text!(
             "{name} is a built-in lab, whose files cannot be changed",
@@ -75,11 +77,12 @@ pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outc
         Some(student) => LocatedSubmission::in_grades(&arguments.path, lab.name(), student)?,
         None => LocatedSubmission::at(&arguments.path),
     };
-    let submission = read_submission(screen, &located.path, &found)?;
+    let replayer = arguments.isolation.replayer(screen, global, &arguments.lab, &found, &located.path)?;
+    let submission = read_submission(screen, &located.path, &replayer)?;
     let seed = located.seed(lab.name(), &submission);
     let names = if arguments.with_name { Vec::new() } else { located.names(&submission) };
     let Example { files, report, warnings } =
-        Example::of(lab, StudentWork { submission, seed, names }, role)?;
+        replayer.example(StudentWork { submission, seed, names }, kind)?;
     let files = submission_folder::files(&folder, files);
     // All old files go, because any of them could count as a part of the new submission.
     let is_replaced = arguments.force && folder.exists();

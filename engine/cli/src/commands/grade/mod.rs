@@ -3,6 +3,7 @@
 mod arguments;
 mod host;
 mod keep;
+mod replayer;
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
@@ -27,6 +28,7 @@ use host::GradeHost;
 
 pub use arguments::{GradeArguments, WorkerArguments};
 pub use keep::{KeepArguments, keep};
+pub(super) use replayer::{IsolationArguments, replayer_of_examples};
 
 /// Exit code of a process that Ctrl-C has ended, as shells report it.
 pub(super) const INTERRUPTED: i32 = 130;
@@ -158,6 +160,7 @@ pub fn worker(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> 
     let worker = (!arguments.command).then(|| Worker::restrict_process(limits));
     let lab = course::find(global, &arguments.lab)?.folder;
     let served = match worker {
+        Some(worker) if arguments.single => worker.serve_single(&lab, screen.language),
         Some(worker) => worker.serve(&lab, screen.language),
         None => {
             labkit_daemon::open_files::raise_limit();

@@ -3,23 +3,25 @@
 mod selection;
 
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
 
 use clap::Args;
 use labkit_cluster_runs::{ClusterComparison, LabOnClusters};
-use labkit_course::{LabFolder, drills};
+use labkit_course::{Submission, drills};
 use labkit_course_files::course_lock::{self, OnChange};
-use labkit_course_files::{lab_lock, require_submissions};
+use labkit_course_files::{SelectedLab, lab_lock, require_submissions};
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::printing::{FreeListing, print_results};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
+use labkit_replay::GradeOptions;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;
 use labkit_text::{Text, text};
 use labkit_workbench::{follow_text, paste};
 
 use self::selection::{PortableLabs, SelectedDrills, catalogues, is_course, labs, portable_labs};
-use super::grade::install_interrupt_flag;
+use super::grade::{install_interrupt_flag, replayer_of_examples};
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
 use crate::real_cluster::BuildArguments;
@@ -72,9 +74,10 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     }
     let labs = labs(screen, global, arguments)?;
     let catalogues = catalogues(global, arguments)?;
-    require_submissions(&labs, |_| true)?;
+    require_submissions(labs.iter().map(|found| &found.folder), |_| true)?;
     let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
-    let lint = |lab: &LabFolder, executor: Executor<'_>| lint_lab(lab, arguments, executor, &progress);
+    let lint =
+        |lab: &SelectedLab, executor: Executor<'_>| lint_lab(screen, lab, arguments, executor, &progress);
     // Many labs keep the cores busy with one lab each. A few labs share them run by run.
     let mut results: Vec<LintResult> = if labs.len() > 2 * parallel::cores() {
         parallel::map(labs.iter(), |lab| lint(lab, &in_order))
@@ -128,12 +131,20 @@ fn check_course_lock(screen: &Screen, global: &Global, arguments: &LintArguments
 
 /// Grades the lab's own submissions and their variations, and then follows the commands of its page.
 fn lint_lab(
-    lab: &LabFolder,
+    screen: &Screen,
+    found: &SelectedLab,
     arguments: &LintArguments,
     executor: Executor<'_>,
     progress: &Progress,
 ) -> LintResult {
+    let lab = &found.folder;
     progress.set_message(lab.name());
+    let replayer = OnceLock::new();
+    let in_sandbox = |submission: &Submission, options: &GradeOptions| {
+        let replayer = replayer.get_or_init(|| replayer_of_examples(screen, found));
+        let replayer = replayer.as_ref().map_err(|failure| failure.message.clone())?;
+        replayer.report(submission, options).map_err(|failure| failure.message)
+    };
     let report = |stage: Text| progress.set_detail(stage.map(|stage| format!("{}: {stage}", lab.name())));
     let options = LintOptions {
         seeds: arguments.seeds,
@@ -141,6 +152,7 @@ fn lint_lab(
         probes: !arguments.quick,
         executor,
         progress: &report,
+        sandbox: Some(&in_sandbox),
     };
     let mut result = lint_with(lab, options);
     if !lab.is_referred()

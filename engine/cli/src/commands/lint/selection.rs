@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::drills::{self, Catalogue};
 use labkit_course::{Files, LabFolder, Page, load_pages};
-use labkit_course_files::{SelectedLab, as_path, course_files, read_lab, with_folder};
+use labkit_course_files::{SelectedLab, as_path, course_files, with_folder};
 use labkit_lint::{DrillSelection, lint_languages, lint_numbers, misnamed_pages};
 use labkit_screen::{Failure, Screen};
 
@@ -13,7 +13,11 @@ use crate::arguments::Global;
 use crate::{course, real_cluster};
 
 /// Loads the named labs, or the whole course. Reports the problems of all files together.
-pub fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<Vec<LabFolder>, Failure> {
+pub fn labs(
+    screen: &Screen,
+    global: &Global,
+    arguments: &LintArguments,
+) -> Result<Vec<SelectedLab>, Failure> {
     if arguments.labs.is_empty() {
         return of_course(screen, global);
     }
@@ -35,7 +39,7 @@ pub fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Resu
 }
 
 /// Loads a lab by its name, number or path, and warns about translations that are not read.
-fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Failure> {
+fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<SelectedLab, Failure> {
     let warn = |root: Option<&Path>, folder: &str| {
         for warning in misnamed_pages(course_files(root).as_ref(), folder) {
             screen.warn(warning);
@@ -44,10 +48,10 @@ fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Fa
     if let Some(path) = as_path(word) {
         // The warning may explain why the lab does not load.
         warn(Some(path.as_path()), "");
-        return read_lab(&path);
+        return course::find(global, word);
     }
-    let lab = course::find(global, word)?.folder;
-    warn(course::folder(global)?.as_deref(), &lab.dir.to_string_lossy());
+    let lab = course::find(global, word)?;
+    warn(course::folder(global)?.as_deref(), &lab.folder.dir.to_string_lossy());
     Ok(lab)
 }
 
@@ -104,7 +108,7 @@ fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
 }
 
 /// Loads all labs of a course, and checks the pages beside them.
-fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure> {
+fn of_course(screen: &Screen, global: &Global) -> Result<Vec<SelectedLab>, Failure> {
     let course = course::open(global)?;
     if let Some(folder) = course::folder(global)? {
         let files = course_files(Some(&folder));
@@ -116,7 +120,9 @@ fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure
     for warning in lint_numbers(&course.loaded) {
         screen.warn(warning);
     }
-    Ok(course.labs().map(|(_, lab)| lab.clone()).chain(questions(global)?).collect())
+    let key = course::key_of(global)?;
+    let folders = course.labs().map(|(_, lab)| lab.clone()).chain(questions(global)?);
+    Ok(folders.map(|folder| SelectedLab { folder, course: key.clone(), path: None }).collect())
 }
 
 /// Loads the questions of a course's own practice exam.

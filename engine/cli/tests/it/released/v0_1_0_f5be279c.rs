@@ -13,7 +13,7 @@ use crate::home::{DATA, Home, SAMPLES};
 #[track_caller]
 fn check_play(lab: &str, student: &str, points: u32) {
     let play = format!("{SAMPLES}/0.1.0-f5be279c/plays/{lab}");
-    let report = Home::new().json(&["run", lab, "--submission", &play, "--student", student]);
+    let report = Home::new().replay(lab, &play, student);
     assert_eq!(report["points"], points, "{lab}");
 }
 

@@ -15,7 +15,7 @@ use crate::home::{DATA, Home, SAMPLES};
 #[track_caller]
 fn check_play(lab: &str, points: u32) {
     let play = format!("{SAMPLES}/0.2.0-02971a1e/plays/{lab}");
-    let report = Home::new().json(&["run", lab, "--submission", &play, "--student", "kim"]);
+    let report = Home::new().replay(lab, &play, "kim");
     assert_eq!(report["points"], points, "{lab}");
 }
 

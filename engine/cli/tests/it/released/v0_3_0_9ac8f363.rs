@@ -21,7 +21,7 @@ use crate::playground::Playground;
 #[track_caller]
 fn check_play(lab: &str, points: u32) {
     let play = format!("{SAMPLES}/0.3.0-9ac8f363/plays/{lab}");
-    let report = Home::new().json(&["run", lab, "--submission", &play, "--student", "kim"]);
+    let report = Home::new().replay(lab, &play, "kim");
     assert_eq!(report["points"], points, "{lab}");
 }
 

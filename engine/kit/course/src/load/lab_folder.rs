@@ -48,6 +48,8 @@ pub struct LabFolder {
     pub right: BTreeMap<String, Submission>,
     /// Wrong submissions by folder name.
     pub wrong: BTreeMap<String, Submission>,
+    /// The submissions whose programs run only in a sandbox, by names such as `wrong/NAME`.
+    pub untrusted: Vec<String>,
     /// The problems of the lab's own submissions, by names such as `solution` and `wrong/NAME`. Such a submission is
     /// empty or left out above. The lab runs without them, so that its author can record new ones.
     pub invalid: BTreeMap<String, Vec<Diagnostic>>,
@@ -93,6 +95,7 @@ impl LabFolder {
             is_students_copy: false,
             right: BTreeMap::new(),
             wrong: BTreeMap::new(),
+            untrusted: Vec::new(),
             invalid: BTreeMap::new(),
             document: Value::Null,
         }
@@ -254,6 +257,19 @@ impl LabFolder {
             remove(Some(task), &["faults", "setup"]);
         }
         bare
+    }
+
+    /// Whether one of the lab's own submissions has a student's program, which runs only in a sandbox.
+    pub fn is_untrusted(&self, submission: &Submission) -> bool {
+        self.untrusted.iter().any(|name| self.submission(name) == Some(submission))
+    }
+
+    /// Whether a submission has the same work as a right or wrong solution that needs no sandbox.
+    pub fn trusts(&self, submission: &Submission) -> bool {
+        let work = submission.clone().without_course_fields();
+        let mut trusted =
+            self.right.values().chain(self.wrong.values()).filter(|own| !self.is_untrusted(own));
+        trusted.any(|own| own.clone().without_course_fields() == work)
     }
 
     /// Returns a submission by name: `start`, `solution`, `right/NAME` or `wrong/NAME`.

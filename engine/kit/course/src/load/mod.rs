@@ -56,7 +56,7 @@ pub use parts::{LabLock, MergedDefinition, merged_definition};
 pub use policy::PolicyFile;
 pub use programs::decode_source;
 pub use scalars::{parse_answer, parse_lab};
-pub use submissions::{is_of_solutions, load_student_submission};
+pub use submissions::{UNTRUSTED_FILE, is_of_solutions, load_student_submission};
 
 /// A course with all its labs.
 #[derive(Debug, Clone)]
@@ -260,7 +260,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
         return Err(problems);
     }
     let lab = lab.completed(&document, &first_sample, &first_sample, &readme.pages);
-    let CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid } =
+    let CourseSubmissions { start, solution, is_students_copy, right, wrong, untrusted, invalid } =
         submissions::load_own(files, folder, &lab);
     document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
     let dir = PathBuf::from(folder);
@@ -277,6 +277,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
         is_students_copy,
         right,
         wrong,
+        untrusted,
         invalid,
         document,
     })

@@ -20,6 +20,9 @@ use crate::source::{Files, is_absent, join};
 use crate::submission::Submission;
 use crate::variants::template_names;
 
+/// Marks a folder in `right/` or `wrong/` whose programs a student has written.
+pub const UNTRUSTED_FILE: &str = "UNTRUSTED";
+
 /// Whether a path in a lab's folder belongs to its reference solution, or to its other right and wrong solutions.
 pub fn is_of_solutions(path: &str) -> bool {
     matches!(path.split('/').next(), Some("solution" | "right" | "wrong"))
@@ -52,6 +55,7 @@ pub(super) struct CourseSubmissions {
     pub is_students_copy: bool,
     pub right: BTreeMap<String, Submission>,
     pub wrong: BTreeMap<String, Submission>,
+    pub untrusted: Vec<String>,
     pub invalid: BTreeMap<String, Vec<Diagnostic>>,
 }
 
@@ -64,6 +68,7 @@ pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubm
         is_students_copy: lacks("solution") && manifest_files(files, folder, "solution").is_empty(),
         right: BTreeMap::new(),
         wrong: BTreeMap::new(),
+        untrusted: Vec::new(),
         invalid: BTreeMap::new(),
     };
     let mut names = Vec::new();
@@ -77,6 +82,9 @@ pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubm
         }
     }
     for name in names {
+        if files.list(&join(folder, &name)).iter().any(|file| file == UNTRUSTED_FILE) {
+            own.untrusted.push(name.clone());
+        }
         match load_one(files, folder, &name, lab) {
             Ok(submission) => own.insert(&name, submission),
             Err(problems) => {

@@ -20,7 +20,7 @@ use labkit_work::{Candidate, FieldValues};
 use serde::{Deserialize, Serialize};
 
 pub(crate) use assess::{Assessment, Response, assess};
-pub use saved::counted_submission;
+pub use saved::counted_version;
 pub(crate) use saved::{SavedWork, Unreadable};
 
 /// The answers that a person grades, by question.

@@ -8,10 +8,10 @@ use labkit_course::{LabFolder, MemoryFiles, Submission};
 use labkit_handout::practice_lab;
 use labkit_live::grading_digest;
 use labkit_live::session::load_submission;
-use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
-use labkit_replay::{GradeOptions, grade, written_answers};
-use labkit_reports::report::Outcome;
+use labkit_replay::{GradeOptions, written_answers};
+use labkit_reports::report::{Outcome, Report};
+use labkit_screen::Failure;
 use labkit_submission_files::file_tree::{FileTree, Location};
 use labkit_submission_files::kept::{Kept, KeptFile};
 use labkit_submission_files::{RECORDS_START, SubmissionFiles};
@@ -161,36 +161,41 @@ impl SavedWork {
     }
 }
 
-/// Returns the version of an export that `labkit grade` would count, after replaying it in this process. Returns `None` if
-/// the files have no readable history.
-pub fn counted_submission(
+/// Returns a folder with the version of an export that `labkit grade` would count. Returns `None` if the files have no
+/// readable history. `replay` grades one version.
+pub fn counted_version(
     files: &SubmissionFiles,
     lab: &LabFolder,
-) -> Option<Result<Submission, Vec<Diagnostic>>> {
-    let file = files.read_export()?.content;
-    let saved = SavedWork::of_export(&file, lab.name()).ok()??;
-    let load = |version| Some(load_submission(&saved.files_of(version).ok()?, "", &lab.lab));
+    replay: impl Fn(&Submission, &GradeOptions) -> Result<Report, Failure>,
+) -> Result<Option<MemoryFiles>, Failure> {
+    let Some(file) = files.read_export() else { return Ok(None) };
+    let Ok(Some(saved)) = SavedWork::of_export(&file.content, lab.name()) else { return Ok(None) };
     let candidates = saved.candidates(lab);
     let policy = Policy::without_deadline(Terms::default().is_exam(&candidates), lab.lab.points_max());
     let mut replays = BTreeMap::new();
-    loop {
+    let counted = loop {
         match labkit_work::choose(&candidates, &policy, &replays) {
             Choice::Replay(candidate) => {
-                let points =
-                    load(candidate.version)?.map_or(0, |submission| points_as_played(lab, &submission));
-                replays.insert(candidate.version, Replay::Points(points));
+                let Ok(files) = saved.files_of(candidate.version) else { return Ok(None) };
+                replays.insert(candidate.version, Replay::Points(points_as_played(&files, lab, &replay)?));
             }
-            Choice::Open(candidate) => return load(candidate.version),
-            Choice::Decided(decision) => return load(decision.counted?.candidate.version),
+            Choice::Open(candidate) => break Some(candidate.version),
+            Choice::Decided(decision) => break decision.counted.map(|counted| counted.candidate.version),
         }
-    }
+    };
+    Ok(counted.and_then(|version| saved.files_of(version).ok()))
 }
 
-/// Replays a submission with the variants that the student worked on, and returns its points.
-fn points_as_played(lab: &LabFolder, submission: &Submission) -> u32 {
-    let mut options = GradeOptions::default();
+/// Replays a version with the variants that the student worked on, and returns its points. An invalid one has none.
+fn points_as_played(
+    files: &MemoryFiles,
+    lab: &LabFolder,
+    replay: impl Fn(&Submission, &GradeOptions) -> Result<Report, Failure>,
+) -> Result<u32, Failure> {
+    let Ok(submission) = load_submission(files, "", &lab.lab) else { return Ok(0) };
+    let mut options = GradeOptions { skips_timeline: true, ..GradeOptions::default() };
     if let Some(played) = &submission.played {
         options.seed = played.seed(lab.name());
     }
-    grade(lab, submission, &options).points
+    Ok(replay(&submission, &options)?.points)
 }

@@ -3,6 +3,7 @@
 //! cluster is only read as well.
 
 mod process;
+mod single;
 
 use std::ffi::OsString;
 use std::os::unix::process::CommandExt;
@@ -18,22 +19,20 @@ use labkit_submission_files::kept::Kept;
 use labkit_text::{Language, Text, text};
 use labkit_work::Version;
 use nix::sys::signal::Signal;
+use serde::Serialize;
 
 use crate::class::StudentSubmission;
 use crate::clusters::Clusters;
 use crate::commands::{Job, grade_in_process};
 use crate::grade_result::GradeResult;
 use crate::history::{Assessment, Response, assess};
-use crate::limits::Limits;
+use crate::limits::{Limits, TIME_FACTOR_MAX};
 use crate::protocol::{
     Action, Answer, CommandWork, GradeRequest, Message, Origin, PortableWork, Target, WithProgram,
 };
 use crate::sandbox::command::SandboxedCommand;
 use crate::sandbox::{Sandbox, ScriptResult};
 use process::{Worker, WorkerEvent, WorkerExit};
-
-/// The most by which a long run multiplies its time limit: once for each half hour of at most eight hours.
-const TIME_FACTOR_MAX: u32 = 16;
 
 /// The stack of a job, which runs the checks on a real cluster. It is as large as that of a worker.
 const STACK_BYTES: usize = 8 << 20;
@@ -404,7 +403,7 @@ impl Pool {
     }
 
     /// Sends a request, and collects the worker's messages up to its answer.
-    fn ask(&self, worker: &mut Worker, request: &GradeRequest, interrupted: &AtomicBool) -> Exchange {
+    fn ask(&self, worker: &mut Worker, request: &impl Serialize, interrupted: &AtomicBool) -> Exchange {
         let mut event = worker.ask(request, self.answer_timeout, interrupted);
         // Each message may come only once, so that a worker cannot prolong its time by repeating it.
         let mut files = None;
@@ -428,8 +427,12 @@ impl Pool {
     }
 
     fn timed_out(&self, time_factor: u32) -> GradeResult {
+        self.failed(Outcome::OverLimit, &self.describe_timeout(time_factor))
+    }
+
+    fn describe_timeout(&self, time_factor: u32) -> Text {
         let seconds = self.answer_timeout.saturating_mul(time_factor).as_secs();
-        self.failed(Outcome::OverLimit, &text!("no response within {seconds} s"))
+        text!("no response within {seconds} s")
     }
 
     /// Runs a submission's script, if scripts are allowed. Returns `None` when interrupted.
@@ -491,11 +494,16 @@ impl Pool {
             | Answer::Script { .. }
             | Answer::Command(_)
             | Answer::Portable(_)
+            | Answer::Single(_)
             | Answer::Program(_) => self.unexpected_response(),
         }
     }
 
     fn unexpected_response(&self) -> GradeResult {
-        self.failed(Outcome::EngineBug, &text!("the grading process sent an unexpected response"))
+        self.failed(Outcome::EngineBug, &unexpected_response())
     }
+}
+
+pub(crate) fn unexpected_response() -> Text {
+    text!("the grading process sent an unexpected response")
 }

@@ -9,9 +9,10 @@ use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 use labkit_text::{Text, text};
+use serde::Serialize;
 
 use super::{Notice, Notify, Pool, StartError};
-use crate::protocol::{GradeRequest, MESSAGE_BYTES_MAX, Message};
+use crate::protocol::{MESSAGE_BYTES_MAX, Message};
 use crate::sandbox::{Sandbox, has_extra_processes};
 
 /// How often to check for an interruption while waiting.
@@ -110,7 +111,7 @@ impl Worker {
     /// Sends a request, and waits for the first message about it.
     pub(super) fn ask(
         &mut self,
-        request: &GradeRequest,
+        request: &impl Serialize,
         answer_timeout: Duration,
         interrupted: &AtomicBool,
     ) -> WorkerEvent {

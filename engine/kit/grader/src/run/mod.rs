@@ -7,6 +7,7 @@
 //! - [`clusters`]: the real clusters of a lab, and the share of each shard.
 //! - [`course`]: combines the labs with those of earlier runs.
 //! - [`kubernetes`]: a Job that does the same in several pods.
+//! - [`replayer`]: lends the workers and the sandbox to other commands.
 
 mod accept;
 mod clusters;
@@ -18,6 +19,7 @@ mod kubernetes;
 mod lab;
 mod of_class;
 mod options;
+mod replayer;
 mod summary;
 mod workers;
 
@@ -29,4 +31,5 @@ pub use kubernetes::{GradingJob, JobError, JobOptions};
 pub use lab::{LabRun, LabRuns, Run};
 pub use of_class::lock_gradebook;
 pub use options::{MEMORY_MIB, RunOptions, TIME_LIMIT_SECONDS};
+pub use replayer::{Replayer, ReplayerOptions};
 pub use summary::summarize;

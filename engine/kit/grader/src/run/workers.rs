@@ -11,8 +11,9 @@ use labkit_submission_files::sources::student_programs;
 use labkit_text::text;
 
 use super::error::RunError;
-use super::host::Host;
+use super::host::{Host, LabSource};
 use super::options::RunOptions;
+use crate::limits::Limits;
 use crate::pool::{Isolation, Pool};
 use crate::sandbox::{Sandbox, SandboxError};
 
@@ -44,8 +45,6 @@ pub(super) fn pool(
         |folder: &PathBuf| folder.canonicalize().map_err(|error| RunError::Read(folder.clone(), error));
     let tools = options.tools.iter().map(resolve).collect::<Result<_, _>>()?;
     let isolation = sandboxes.for_programs()?;
-    let default_timeout =
-        Duration::from_secs(options.limits.cpu_seconds * TIMEOUT_FACTOR + TIMEOUT_MARGIN_SECONDS);
     Ok(Pool {
         program: command.program,
         arguments: command.arguments,
@@ -53,7 +52,7 @@ pub(super) fn pool(
         limits: options.limits,
         jobs: options.jobs,
         language: options.language,
-        answer_timeout: options.answer_timeout.unwrap_or(default_timeout),
+        answer_timeout: options.answer_timeout.unwrap_or_else(|| default_timeout(options.limits)),
         renewed_after: options.renewed_after,
         replay_only: options.replay_only,
         full_reports: options.full_reports,
@@ -62,6 +61,10 @@ pub(super) fn pool(
         isolation,
         clusters: None,
     })
+}
+
+pub(super) fn default_timeout(limits: Limits) -> Duration {
+    Duration::from_secs(limits.cpu_seconds * TIMEOUT_FACTOR + TIMEOUT_MARGIN_SECONDS)
 }
 
 impl Sandboxes<'_> {
@@ -94,27 +97,40 @@ impl Sandboxes<'_> {
         )))
     }
 
-    /// Returns the sandbox for the lab, or why bubblewrap does not work. A lab of the course is below `labs/`, and any other
-    /// is in its own folder.
     fn with_copy(&self, handout: Handout) -> Result<Result<Sandbox, SandboxError>, RunError> {
         let Sandboxes { host, options, program, selector, lab } = *self;
         let source = host.lab_source(selector).map_err(RunError::Host)?;
-        let prefix = if source.lab_folder.is_some() { "" } else { "labs/" };
-        let mut files = copy_of_lab(source.files.as_ref(), lab, handout).map_err(RunError::Handout)?.0;
-        if matches!(handout, Handout::WithAnswers) {
-            // The report is written in the sandbox, so it needs the course's translations. labkit looks for them beside
-            // a course.yaml.
-            let course = source.course_files.as_ref();
-            let paths = catalogues(course).into_iter().map(|(_, path)| path);
-            files.extend(paths.filter_map(|path| course.read(&path).ok().map(|bytes| (path, bytes))));
-            files.insert("course.yaml".to_owned(), Vec::new());
-        }
-        let files =
-            MemoryFiles(files.into_iter().map(|(path, bytes)| (format!("{prefix}{path}"), bytes)).collect());
-        let optional = [&source.course_folder, &source.lab_folder, &options.policy, &options.out];
-        let named = optional.into_iter().flatten().chain(&options.rosters).chain([&options.submissions]);
+        let optional = options.policy.iter().chain(&options.out);
+        let named = optional.chain(&options.rosters).chain([&options.submissions]);
         let private: Vec<&Path> = named.map(PathBuf::as_path).collect();
-        let start = format!("./{prefix}{}", lab.dir.display());
-        Ok(Sandbox::new(program, &start, &files, &private, options.limits))
+        sandbox_with_copy(program, &source, lab, handout, &private, options.limits)
     }
+}
+
+/// Returns the sandbox for a lab, or why bubblewrap does not work. A lab of the course is below `labs/`, and any other is in
+/// its own folder. The sandbox shows neither the original nor the `private` paths.
+pub(super) fn sandbox_with_copy(
+    program: &Path,
+    source: &LabSource,
+    lab: &LabFolder,
+    handout: Handout,
+    private: &[&Path],
+    limits: Limits,
+) -> Result<Result<Sandbox, SandboxError>, RunError> {
+    let prefix = if source.lab_folder.is_some() { "" } else { "labs/" };
+    let mut files = copy_of_lab(source.files.as_ref(), lab, handout).map_err(RunError::Handout)?.0;
+    if matches!(handout, Handout::WithAnswers) {
+        // The report is written in the sandbox, so it needs the course's translations. labkit looks for them beside
+        // a course.yaml.
+        let course = source.course_files.as_ref();
+        let paths = catalogues(course).into_iter().map(|(_, path)| path);
+        files.extend(paths.filter_map(|path| course.read(&path).ok().map(|bytes| (path, bytes))));
+        files.insert("course.yaml".to_owned(), Vec::new());
+    }
+    let files =
+        MemoryFiles(files.into_iter().map(|(path, bytes)| (format!("{prefix}{path}"), bytes)).collect());
+    let originals = source.course_folder.iter().chain(&source.lab_folder).map(PathBuf::as_path);
+    let private: Vec<&Path> = originals.chain(private.iter().copied()).collect();
+    let start = format!("./{prefix}{}", lab.dir.display());
+    Ok(Sandbox::new(program, &start, &files, &private, limits))
 }

@@ -4,6 +4,7 @@
 
 mod read;
 mod replay;
+mod single;
 
 use std::io::{self, BufRead, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -37,6 +38,14 @@ impl Worker {
     /// Limits this process for the rest of its life.
     pub fn restrict_process(limits: Limits) -> Worker {
         Worker { limits, refused_limits: limits::restrict_process(limits) }
+    }
+
+    /// Answers the one request of a [`Replayer`](crate::run::Replayer).
+    pub fn serve_single(self, lab: &LabFolder, language: Language) -> io::Result<()> {
+        send(&Message::Ready { refused_limits: localize(&self.refused_limits, language) })?;
+        let line = io::stdin().lines().next().transpose()?.unwrap_or_default();
+        let answer = single::answer(lab, serde_json::from_str(&line)?, self.limits, language);
+        send(&Message::Answer(Answer::Single(Box::new(answer))))
     }
 
     /// Answers the requests on stdin until it is closed.
@@ -129,14 +138,19 @@ impl Job<'_> {
     }
 
     fn report(&self, submission: &Submission, notes: Vec<String>) -> Answer {
-        let half_hours = submission.half_hours();
-        let limits = self.limits.with_time_multiplied(half_hours);
-        if half_hours > 1 {
-            send_progress(&Message::LongRun { time_factor: half_hours });
-            renew_cpu_time(limits);
-        }
+        let limits = extend_time(self.limits, submission.half_hours());
         Answer::Report(Box::new(Replay { notes, ..replay(self.lab, submission, self.request, limits) }))
     }
+}
+
+/// Gives the process a multiple of its CPU time, and tells the grader if it has to wait longer. Returns the new limits.
+fn extend_time(limits: Limits, time_factor: u32) -> Limits {
+    let limits = limits.with_time_multiplied(time_factor);
+    if time_factor > 1 {
+        send_progress(&Message::LongRun { time_factor });
+    }
+    renew_cpu_time(limits);
+    limits
 }
 
 /// A script runs on the grader's machine, so its run does not identify the student.

@@ -183,8 +183,9 @@ fn unmatched_selectors(
     });
     solved.remove_matched(&mut selectors);
     let idle = Submission::new(lab.name());
-    let others =
-        [&idle].into_iter().chain(lab.wrong.values()).chain(lab.right.values()).map(|other| (other, SEED));
+    // A sandbox returns no objects, so the programs of students are left out.
+    let examples = lab.wrong.values().chain(lab.right.values()).filter(|example| !lab.is_untrusted(example));
+    let others = [&idle].into_iter().chain(examples).map(|other| (other, SEED));
     // With other variants, a setup may create other objects.
     let cases = seeds_for_every_case(lab).into_iter().map(|seed| (&lab.solution, seed));
     for (submission, seed) in others.chain(cases) {
