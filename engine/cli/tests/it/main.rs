@@ -54,6 +54,7 @@ mod port_forward;
 mod program_submissions;
 mod raft;
 mod real_cluster;
+mod real_cluster_cleanup;
 mod record;
 mod released;
 mod reports;

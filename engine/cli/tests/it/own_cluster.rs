@@ -92,6 +92,18 @@ fn a_lab_runs_on_an_own_cluster_and_stop_removes_only_its_objects() {
 }
 
 #[test]
+fn stop_keeps_an_object_that_the_student_has_created_under_a_name_of_the_lab() {
+    let host = Home::new();
+    let cluster = Playground::start(&host, &FLAGS);
+    let student = Student::of(&cluster);
+    student.start();
+    student.kubectl("delete configmap given");
+    student.kubectl("create configmap given");
+    student.home.run(&["stop"]).exits_with(0).out_has(&["configmap/given -n default"]);
+    assert_eq!(config_maps(&cluster), ["configmap/given"]);
+}
+
+#[test]
 fn thorough_on_an_own_cluster_an_outage_gives_no_verdict_and_only_check_runs_a_trial() {
     let host = Home::new();
     let cluster = Playground::start(&host, &FLAGS);

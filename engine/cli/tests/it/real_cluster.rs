@@ -10,7 +10,7 @@ use crate::home::{CommandOutput, Home, wait_for};
 use crate::playground::Playground;
 
 /// Its checks count at once, because a state that has to last takes half a minute.
-const SETTINGS: &str = "
+pub const SETTINGS: &str = "
 cluster: {preset: basic}
 submission: {allow: [apply, kubectl, wait]}
 setup:
@@ -52,7 +52,12 @@ pub struct Outside<'a> {
 impl<'a> Outside<'a> {
     /// Starts `labkit up`, which is not claimed yet.
     pub fn start(home: &'a Home) -> Outside<'a> {
-        let up = Playground::start(home, &["--nodes", "2", "--network", "--authorization-mode", "Node,RBAC"]);
+        Outside::start_with(home, &[])
+    }
+
+    pub fn start_with(home: &'a Home, flags: &[&str]) -> Outside<'a> {
+        let usual = ["--nodes", "2", "--network", "--authorization-mode", "Node,RBAC"];
+        let up = Playground::start(home, &[&usual, flags].concat());
         let kubeconfig = up.ready["kubeconfig"].as_str().unwrap().into();
         Outside::of(home, kubeconfig, Some(up))
     }
@@ -96,7 +101,7 @@ impl<'a> Outside<'a> {
             .unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&output.stderr)))
     }
 
-    fn grading(&self, lab: &str, steps: &str) -> Command {
+    pub fn grading(&self, lab: &str, steps: &str) -> Command {
         let head = format!("apiVersion: labkit.dev/v1\nkind: Submission\nlab: {lab}\nsteps:");
         self.home.write("work/submission.yaml", head + steps);
         self.command(&[
@@ -119,7 +124,7 @@ impl<'a> Outside<'a> {
     }
 }
 
-fn errors_of_steps(report: &Value) -> Vec<&str> {
+pub fn errors_of_steps(report: &Value) -> Vec<&str> {
     report["steps"].as_array().unwrap().iter().filter_map(|step| step["error"].as_str()).collect()
 }
 

@@ -29,7 +29,10 @@ pub(crate) const FIELD_MANAGER: &str = "labkit";
 /// Any 16 bytes in base64. The key only guards against caching proxies, which TLS excludes.
 const WEBSOCKET_KEY: &str = "bGFia2l0J3MgY2hlY2tzLg==";
 
-const JSON: &str = "application/json";
+pub(crate) const IMPERSONATE_USER: &str = "impersonate-user";
+pub(crate) const IMPERSONATE_GROUP: &str = "impersonate-group";
+
+pub(crate) const JSON: &str = "application/json";
 pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
 pub(crate) const STRATEGIC_PATCH: &str = "application/strategic-merge-patch+json";
 pub(crate) const JSON_PATCH: &str = "application/json-patch+json";
@@ -174,7 +177,12 @@ pub(crate) fn request(method: Method, target: &str) -> Request {
     request.body(Bytes::new()).expect("names in paths are escaped")
 }
 
-fn request_with(method: Method, target: &str, format: &'static str, body: &impl Serialize) -> Request {
+pub(crate) fn request_with(
+    method: Method,
+    target: &str,
+    format: &'static str,
+    body: &impl Serialize,
+) -> Request {
     let mut request = request(method, target);
     request.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(format));
     *request.body_mut() = serde_json::to_vec(body).expect("objects are plain data").into();

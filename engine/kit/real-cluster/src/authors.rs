@@ -25,6 +25,10 @@ impl Components {
         self.0.extend(of_status.filter_map(|entry| entry.manager.clone()));
     }
 
+    pub fn contains(&self, manager: &str) -> bool {
+        self.0.contains(manager)
+    }
+
     /// Whether a person has made a change. A deletion leaves no trace of its author, so it counts as a person's if the
     /// object is.
     pub fn is_by_person(&self, before: Option<&ObjectMeta>, after: Option<&ObjectMeta>) -> bool {
@@ -44,10 +48,7 @@ impl Components {
     }
 
     fn has_person<'a>(&self, entries: impl IntoIterator<Item = &'a ManagedFieldsEntry>) -> bool {
-        entries
-            .into_iter()
-            .filter_map(|entry| entry.manager.as_ref())
-            .any(|manager| !self.0.contains(manager))
+        entries.into_iter().filter_map(|entry| entry.manager.as_ref()).any(|manager| !self.contains(manager))
     }
 }
 

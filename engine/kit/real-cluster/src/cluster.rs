@@ -27,13 +27,14 @@ use tokio::time::Instant;
 
 use crate::api::ApiServer;
 use crate::claim::Claim;
-use crate::cleanup::{clean, objects_of_run};
+use crate::cleanup::clean;
 use crate::containers::{Containers, has_running_container};
 use crate::error::ClusterError;
 use crate::guard::{BuiltImage, DEFAULT, Guard, PODS_MAX, response_of};
 use crate::health::{Workloads, problem_of_nodes};
-use crate::mirror::{Mirror, Mirrored};
+use crate::mirror::Mirror;
 use crate::outage::Outage;
+use crate::ownership::{Ownership, is_within_reach};
 use crate::reservation::{Attempt, Record, Reservation};
 use crate::restarts::Restarts;
 
@@ -55,18 +56,22 @@ const POD_COUNT_INTERVAL: Duration = Duration::from_millis(500);
 /// What a cluster is reserved for.
 #[derive(Debug, Clone)]
 pub enum Purpose {
-    /// labkit applies a submission that it does not trust, and removes all that is new afterwards.
+    /// labkit applies a submission that it does not trust, and afterwards removes all that it has created.
     Grading { pod_security: PodSecurity, image: Option<BuiltImage> },
     /// Students work on their own cluster with their own tools. labkit removes only what the lab has made.
     Practice,
 }
 
-/// Why a run does not begin at once.
+/// What the user is told besides the result of a run.
 #[derive(Debug, Clone)]
 pub enum Notice {
-    Waiting { holder: String },
+    Waiting {
+        holder: String,
+    },
     CleaningUp,
     LostRecord,
+    /// Objects that have appeared in `default` during the run, and are not its own.
+    Kept(Vec<String>),
 }
 
 /// A cluster that is reserved for one run. It must be [closed](RealCluster::close); otherwise the next run cleans up.
@@ -101,6 +106,10 @@ impl Notice {
             Notice::LostRecord => text!(
                 "cannot read the record of an interrupted run, so its objects stay in the cluster {context}. They can change grades, so delete them"
             ),
+            Notice::Kept(objects) => text!(
+                "labkit leaves {names} in the cluster {context}, because the run has not created them. Later runs see them",
+                names = objects.join(", ")
+            ),
         }
     }
 }
@@ -131,20 +140,23 @@ impl RealCluster {
         let outage = Outage::default();
         component.spawn(reservation.clone().renew(outage.clone()));
         let mirror = Mirror::start(api.clone(), component.clone(), outage.clone()).await?;
-        clean_up_after_dead_run(&api, &mirror, &reservation.read(Record::clone), notify).await?;
+        clean_up_after_dead_run(Ownership::new(api.clone(), mirror.clone(), reservation.clone()), notify)
+            .await?;
         let before = keys_within_reach(&mirror);
         let (pod_security, image) = match purpose {
             Purpose::Grading { pod_security, image } => (Some(pod_security), image),
             Purpose::Practice => (None, None),
         };
-        let record = Record { before, owns_default: pod_security.is_some(), ..Record::default() };
+        let record = Record { before, ..Record::default() };
         reservation.update(|stored| *stored = record).await?;
+        let ownership = Arc::new(Ownership::new(api.clone(), mirror.clone(), reservation.clone()));
+        component.spawn(ownership.clone().keep_stored(outage.clone()));
         let containers =
             Containers { api: api.clone(), mirror: mirror.clone(), outage: outage.clone(), probe_image };
         let restarts = Arc::new(Restarts::default());
         let observer = restarts.clone();
         mirror.observe("restarts", Box::new(move |write, _| observer.observe(write, Instant::now())));
-        let guard = Arc::new(Guard { api, mirror, reservation, pod_security, image });
+        let guard = Arc::new(Guard { api, mirror, reservation, ownership, pod_security, image });
         let kubectl = OutsideKubectl::new(KUBECONFIG, world.clock().now());
         let cluster =
             Arc::new(RealCluster { report, component, outage, guard, containers, restarts, kubectl });
@@ -161,9 +173,9 @@ impl RealCluster {
         if let Some(grader) = self.world().find(GRADER) {
             grader.kill().await;
         }
-        let Guard { api, mirror, reservation, .. } = &*self.guard;
+        let Guard { reservation, ownership, .. } = &*self.guard;
         reservation.confirm().await?;
-        clean(api, mirror, &reservation.read(Record::clone)).await?;
+        clean(ownership).await?;
         reservation.release().await?;
         self.component.kill().await;
         Ok(())
@@ -193,17 +205,26 @@ impl RealCluster {
 
     /// Waits until the run has more than [`PODS_MAX`] pods.
     pub(crate) async fn overloaded(&self) {
-        while self.objects().iter().filter(|object| object.kind.is("", "pods")).count() <= PODS_MAX {
+        while self.guard.ownership.objects().iter().filter(|object| object.kind.is("", "pods")).count()
+            <= PODS_MAX
+        {
             tokio::time::sleep(POD_COUNT_INTERVAL).await;
         }
     }
 
-    fn objects(&self) -> Vec<Arc<Mirrored>> {
-        self.guard.reservation.read(|record| objects_of_run(&self.guard.mirror, record))
+    /// Returns the names of the objects that others have created in `default` during the run, without their dependents.
+    pub(crate) fn arrivals_in_default(&self) -> Vec<String> {
+        let mut objects = self.guard.ownership.objects_of_others();
+        objects.retain(|object| {
+            object.namespace() == Some(DEFAULT)
+                && object.metadata.owner_references.is_none()
+                && !object.kind.is("", "events")
+        });
+        objects.iter().map(ToString::to_string).collect()
     }
 
     fn workloads(&self) -> Workloads {
-        let objects = self.objects();
+        let objects = self.guard.ownership.objects();
         let of_kind = |plural| objects.iter().filter(move |object| object.kind.is("", plural));
         Workloads {
             pods: of_kind("pods").filter_map(|pod| pod.decode()).collect(),
@@ -223,17 +244,16 @@ impl RealCluster {
 
 /// Removes the objects in the record that a reservation has taken over, if it is that of a run that has died.
 async fn clean_up_after_dead_run(
-    api: &ApiServer,
-    mirror: &Arc<Mirror>,
-    record: &Record,
+    ownership: Ownership,
     notify: &(dyn Fn(Notice) + Sync),
 ) -> Result<(), ClusterError> {
+    let record = ownership.reservation.read(Record::clone);
     if record.is_lost {
         notify(Notice::LostRecord);
     } else if record.died_at.is_some() {
         notify(Notice::CleaningUp);
-        clean(api, mirror, record).await?;
-        mirror.refresh().await?;
+        clean(&ownership).await?;
+        ownership.mirror.refresh().await?;
     }
     Ok(())
 }
@@ -241,7 +261,7 @@ async fn clean_up_after_dead_run(
 /// Returns the keys of the objects in `default` and of those without a namespace, which steps could otherwise change.
 fn keys_within_reach(mirror: &Mirror) -> BTreeSet<String> {
     let mut objects = mirror.with_prefix("");
-    objects.retain(|object| object.namespace().is_none_or(|name| name == DEFAULT));
+    objects.retain(|object| is_within_reach(object));
     objects.iter().map(|object| object.key.clone()).collect()
 }
 

@@ -70,6 +70,10 @@ impl RealGrading<'_> {
         };
         let graded = self.grade(&cluster).await;
         let closed = cluster.close().await;
+        let arrivals = cluster.arrivals_in_default();
+        if !arrivals.is_empty() {
+            (self.notify)(Notice::Kept(arrivals));
+        }
         let mut report = graded?;
         // The grade stands. The next run tries again, and does not begin on a cluster that is not clean.
         report.warnings.extend(closed.err().map(|error| error.message(self.context)));

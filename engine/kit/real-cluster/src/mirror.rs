@@ -8,6 +8,7 @@ use std::time::Duration;
 use futures::StreamExt;
 use futures::future::try_join_all;
 use http::StatusCode;
+use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ListMeta, ObjectMeta};
 use kube::api::WatchEvent;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
@@ -24,6 +25,7 @@ use crate::api::ApiServer;
 use crate::authors::Components;
 use crate::error::ClusterError;
 use crate::kinds::{Kind, discover, key_in};
+use crate::lineage::Lineage;
 use crate::outage::Outage;
 use crate::reservation::NAMESPACE;
 
@@ -57,6 +59,7 @@ struct State {
     /// The kinds that are watched, by their folders.
     kinds: BTreeMap<String, Arc<Kind>>,
     components: Components,
+    lineage: Lineage,
     /// The keys that steps are writing at this moment.
     written_by_steps: BTreeSet<String>,
     /// The revision of the last change that was not routine.
@@ -76,6 +79,14 @@ impl Mirrored {
 
     pub fn namespace(&self) -> Option<&str> {
         self.metadata.namespace.as_deref()
+    }
+
+    pub fn uid(&self) -> &str {
+        self.metadata.uid.as_deref().unwrap_or_default()
+    }
+
+    pub fn created_at(&self) -> Option<Timestamp> {
+        self.metadata.creation_timestamp.as_ref().map(|time| time.0)
     }
 
     pub fn path(&self) -> String {
@@ -122,6 +133,13 @@ impl Mirror {
 
     pub fn get(&self, key: &str) -> Option<Arc<Mirrored>> {
         self.state.lock().objects.get(key).cloned()
+    }
+
+    /// Returns the objects that have one of these UIDs or descend from one, and then all others.
+    pub fn partition_by_descent(&self, roots: &BTreeSet<String>) -> (Vec<Arc<Mirrored>>, Vec<Arc<Mirrored>>) {
+        let state = self.state.lock();
+        let uids = state.lineage.with_descendants(roots, &state.components);
+        state.objects.values().cloned().partition(|object| uids.contains(object.uid()))
     }
 
     pub fn revision(&self) -> i64 {
@@ -312,6 +330,7 @@ impl Mirror {
         let before = match &after {
             Some(object) => {
                 state.components.learn_from(&object.metadata);
+                state.lineage.learn_from(object);
                 state.objects.insert(key.to_owned(), object.clone())
             }
             None => state.objects.remove(key),

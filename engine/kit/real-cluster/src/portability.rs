@@ -9,8 +9,7 @@ use labkit_replay::{StepPlace, rehearse};
 use labkit_run::cluster::Actor;
 
 use crate::grading::require_portable_steps;
-use crate::guard::{Target, is_allowed};
-use crate::reservation::Record;
+use crate::guard::{Inventory, Target, is_allowed};
 
 /// Returns the parts that keep a lab from being graded on a real cluster. There, a submission has fewer rights than the
 /// lab, and the solution must do with those.
@@ -34,8 +33,10 @@ fn obstacles(lab: &LabFolder, work: &Submission) -> Vec<SimulatedPart> {
         return declared;
     }
     let rehearsal = rehearse(lab, work);
-    let mut record = Record { before: rehearsal.keys_before.into_iter().collect(), ..Record::default() };
-    record.created = rehearsal.keys_after.into_iter().filter(|key| !record.before.contains(key)).collect();
+    let mut inventory =
+        Inventory { before: rehearsal.keys_before.into_iter().collect(), ..Inventory::default() };
+    inventory.of_run =
+        rehearsal.keys_after.into_iter().filter(|key| !inventory.before.contains(key)).collect();
     let mut steps_and_targets = Vec::new();
     for step in rehearsal.steps {
         let actor = match step.place {
@@ -43,7 +44,7 @@ fn obstacles(lab: &LabFolder, work: &Submission) -> Vec<SimulatedPart> {
             StepPlace::Work { .. } => Actor::Student,
         };
         let mut targets = step.requests.iter().filter_map(written_target);
-        if let Some(refused) = targets.find(|target| !is_allowed(actor, target, &record)) {
+        if let Some(refused) = targets.find(|target| !is_allowed(actor, target, &inventory)) {
             steps_and_targets.push((step.place, refused));
         }
     }

@@ -15,6 +15,7 @@ use tokio::time::Instant;
 
 use crate::api::{ApiServer, JSON_PATCH};
 use crate::error::ClusterError;
+use crate::guard::key_of_binding_in_default;
 use crate::outage::Outage;
 
 /// The namespace of labkit's own records, and their collection.
@@ -31,16 +32,21 @@ const RENEWAL_INTERVAL: Duration = Duration::from_secs(3);
 const EXPIRY: Duration = Duration::from_secs(15);
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// What was there before a run, and what its steps have created. Objects are named by their keys.
+/// What was there before a run, and what it has created. The aliases are the names that release 0.3.0 has stored.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(crate) struct Record {
-    /// The objects in `default`, and those without a namespace.
+    /// The keys of the objects in `default`, and of those without a namespace.
     pub before: BTreeSet<String>,
-    /// A key is added before its object is created.
-    pub created: BTreeSet<String>,
-    /// Whether all new objects in `default` are the run's. On a student's own cluster, they may be other work.
-    pub owns_default: bool,
+    /// The objects that the run has created, and their descendants. The contents of its namespaces can be missing.
+    pub uids: BTreeSet<String>,
+    /// The keys of the objects whose creation has been requested, until the answer shows the UID.
+    #[serde(alias = "created")]
+    pub requested: BTreeSet<String>,
+    /// Whether a new object counts as the run's if one of its pods has the permission to create it. This is the last resort
+    /// for grading on a server that cannot name the creator.
+    #[serde(alias = "ownsDefault")]
+    pub trusts_permissions: bool,
     /// The labels of `default` that the run changes, with their earlier values.
     pub labels_of_default: BTreeMap<String, Option<String>>,
     /// For a run that has died, the server's time of its last sign of life.
@@ -56,6 +62,8 @@ pub(crate) struct Reservation {
     api: ApiServer,
     holder: String,
     record: Mutex<Record>,
+    /// The text that was stored last. Its lock keeps an older text from arriving after a newer one.
+    stored: tokio::sync::Mutex<String>,
 }
 
 /// The result of an attempt to reserve a cluster.
@@ -71,8 +79,12 @@ impl Reservation {
     /// Takes a cluster that is free, or whose run has died. `holder` must be unique.
     pub async fn attempt(api: &ApiServer, holder: &str) -> Result<Attempt, ClusterError> {
         let reserved = |record| {
-            let reservation =
-                Reservation { api: api.clone(), holder: holder.to_owned(), record: Mutex::new(record) };
+            let reservation = Reservation {
+                api: api.clone(),
+                holder: holder.to_owned(),
+                record: Mutex::new(record),
+                stored: tokio::sync::Mutex::default(),
+            };
             Ok(Attempt::Reserved(Arc::new(reservation)))
         };
         let data = json!({HOLDER: holder, RECORD: "{}", RENEWALS: "0"});
@@ -104,11 +116,18 @@ impl Reservation {
         read(&self.record.lock())
     }
 
-    /// Changes the record, and stores it in the cluster.
+    /// Changes the record, and stores it in the cluster if it differs.
     pub async fn update(&self, change: impl FnOnce(&mut Record)) -> Result<(), ClusterError> {
         change(&mut self.record.lock());
-        let stored = self.read(|record| json!(record).to_string());
-        self.set(RECORD, stored).await
+        let mut stored = self.stored.lock().await;
+        let text = self.read(|record| json!(record).to_string());
+        if text != *stored {
+            // A write that fails may still have arrived.
+            stored.clear();
+            self.set(RECORD, text.clone()).await?;
+            *stored = text;
+        }
+        Ok(())
     }
 
     /// Keeps the reservation alive. This also notices an API server or an etcd that has stopped answering.
@@ -165,10 +184,14 @@ async fn stays_unchanged(api: &ApiServer, first: &ConfigMap) -> Result<bool, Clu
 fn record_of_dead_run(stored: &ConfigMap) -> Record {
     let writes = stored.metadata.managed_fields.iter().flatten();
     let died_at = writes.filter_map(|entry| entry.time.as_ref()).map(|time| time.0).max();
-    match serde_json::from_str(field(stored, RECORD)) {
-        Ok(record) => Record { died_at, ..record },
-        Err(_) => Record { died_at, is_lost: true, ..Record::default() },
+    let Ok(mut record) = serde_json::from_str::<Record>(field(stored, RECORD)) else {
+        return Record { died_at, is_lost: true, ..Record::default() };
+    };
+    // Release 0.3.0 has not recorded the binding that opens `default` to the student.
+    if record.trusts_permissions {
+        record.requested.insert(key_of_binding_in_default());
     }
+    Record { died_at, ..record }
 }
 
 /// Whether the `test` of a patch has failed, or its object is gone.

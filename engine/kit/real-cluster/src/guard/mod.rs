@@ -23,24 +23,24 @@ use labkit_run::cluster::Actor;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::api::{ApiServer, MERGE_PATCH, body_of, has_option, parse};
+use crate::api::{ApiServer, IMPERSONATE_GROUP, IMPERSONATE_USER, MERGE_PATCH, body_of, has_option, parse};
+use crate::creators::annotate_creations;
 use crate::error::ClusterError;
 use crate::kinds::{discover, folder_of, key_in};
 use crate::mirror::{Mirror, is_newer};
+use crate::ownership::Ownership;
 use crate::reservation::Reservation;
 use rules::{ENFORCE, Permit};
 
 pub use built_image::BuiltImage;
-pub(crate) use rules::{DEFAULT, PODS_MAX, is_allowed, is_open_cluster_kind};
+pub(crate) use roles::key_of_binding_in_default;
+pub(crate) use rules::{DEFAULT, Inventory, PODS_MAX, is_allowed, is_open_cluster_kind};
 pub(crate) use target::Target;
 
 /// The longest wait for a write to arrive in the mirror.
 const MIRROR_WAIT: Duration = Duration::from_secs(3);
 /// The longest wait for the service account of a new namespace, without which no pod can be created in it.
 const ACCOUNT_WAIT: Duration = Duration::from_secs(10);
-
-const IMPERSONATE_USER: &str = "impersonate-user";
-const IMPERSONATE_GROUP: &str = "impersonate-group";
 
 /// The groups whose objects are questions, which the server answers without storing them.
 const REVIEW_GROUPS: [&str; 2] = ["authentication.k8s.io", "authorization.k8s.io"];
@@ -49,6 +49,7 @@ pub(crate) struct Guard {
     pub api: ApiServer,
     pub mirror: Arc<Mirror>,
     pub reservation: Arc<Reservation>,
+    pub ownership: Arc<Ownership>,
     /// The level of the run's namespaces. There is none on a student's own cluster, where only the lab has steps.
     pub pod_security: Option<PodSecurity>,
     pub image: Option<BuiltImage>,
@@ -72,16 +73,18 @@ struct ObjectWithMetadata {
 }
 
 impl Guard {
-    /// Creates the student's rights, and enforces the level in `default`.
+    /// Creates the student's rights, enforces the level in `default`, and begins to observe what pods create.
     pub async fn prepare(&self) -> Result<(), ClusterError> {
         let Some(level) = self.pod_security else { return Ok(()) };
         let earlier = self.enforced_level(DEFAULT);
+        let kinds = discover(&self.api).await?;
+        let is_observed = annotate_creations(&self.ownership, &kinds).await?;
         let record = self.reservation.update(|record| {
-            record.created.extend(roles::keys());
+            record.trusts_permissions = !is_observed;
             record.labels_of_default.insert(ENFORCE.to_owned(), earlier);
         });
         record.await?;
-        roles::create(&self.api, &discover(&self.api).await?, level).await?;
+        roles::create(&self.ownership, &kinds, level).await?;
         self.open_namespace(DEFAULT).await
     }
 
@@ -155,8 +158,7 @@ impl Guard {
             }
             exists = false;
         }
-        let permit = self.reservation.read(|record| rules::permit(actor, target, exists, record));
-        let sender = match permit.map_err(Failure::Refused)? {
+        let sender = match self.permit(actor, target).await? {
             Permit::Plain if !exists && roles::creates_unbound_role(target, &request, &self.mirror) => {
                 Actor::Lab
             }
@@ -170,20 +172,48 @@ impl Guard {
             return self.send_as(sender, request).await;
         }
         let method = request.method().clone();
-        if !exists && method != Method::DELETE {
-            self.note_creation(target, key.clone()).await?;
+        // The write may delete an owner and orphan its dependents.
+        self.ownership.store().await?;
+        let is_contained = target.namespace.as_deref().is_some_and(|name| self.ownership.has_namespace(name));
+        let needs_entry = !is_contained && target.subresource.is_none() && method != Method::DELETE;
+        if needs_entry && !exists {
+            self.ownership.begin_request(&key).await?;
         }
         let send = async {
             let response = self.send_as(sender, request).await?;
-            if response.status().is_success() {
-                let written = self.await_mirror(target, &method, body_of(&response)).await;
-                if response.status() == StatusCode::CREATED && written.subresource.is_none() {
-                    self.adopt(&written).await?;
+            let status = response.status();
+            // Not every response is an object with metadata.
+            let written =
+                parse::<ObjectWithMetadata>(&body_of(&response)).ok().map(|written| written.metadata);
+            let created = if status == StatusCode::CREATED { written.as_ref() } else { None };
+            // After an error of the server, the object may exist all the same.
+            if needs_entry && !status.is_server_error() {
+                self.ownership
+                    .end_request(&key, created.and_then(|metadata| metadata.uid.as_deref()))
+                    .await?;
+            }
+            if status.is_success() {
+                let target = self.await_mirror(target, &method, written.as_ref()).await;
+                if status == StatusCode::CREATED && target.subresource.is_none() {
+                    self.grant_use_of(&target).await?;
                 }
             }
             Ok(response)
         };
         self.mirror.as_step(&key, send).await
+    }
+
+    /// Applies the rules to the objects that the cluster has now.
+    async fn permit(&self, actor: Actor, target: &Target) -> Result<Permit, Failure> {
+        let inventory = self.ownership.inventory();
+        let mut permit = rules::permit(actor, target, &inventory);
+        // A dependent can reach the mirror before its owner, and then looks like somebody else's.
+        if permit.is_err() && target.is_among(&inventory.of_others) {
+            self.mirror.refresh().await?;
+            self.ownership.store().await?;
+            permit = rules::permit(actor, target, &self.ownership.inventory());
+        }
+        permit.map_err(Failure::Refused)
     }
 
     async fn send_as(&self, actor: Actor, mut request: Request) -> Result<Response, Failure> {
@@ -215,26 +245,13 @@ impl Guard {
         inspected.map_err(Failure::Refused)
     }
 
-    /// Adds a key to the run's record. The objects in a namespace of the run need no entries of their own.
-    async fn note_creation(&self, target: &Target, key: String) -> Result<(), ClusterError> {
-        let needs_entry = target.namespace.as_deref().is_none_or(|namespace| namespace == DEFAULT);
-        if !needs_entry || self.reservation.read(|record| record.created.contains(&key)) {
-            return Ok(());
-        }
-        self.reservation.update(|record| record.created.extend([key])).await
-    }
-
-    /// Waits until the mirror has a write. Returns its target, with the name that the body of the response has.
-    async fn await_mirror(&self, target: &Target, method: &Method, body: Bytes) -> Target {
+    /// Waits until the mirror has a write. Returns its target, with the name that the response has.
+    async fn await_mirror(&self, target: &Target, method: &Method, written: Option<&ObjectMeta>) -> Target {
         let is_deletion = *method == Method::DELETE;
-        // Not every response is an object with metadata.
-        let written =
-            serde_json::from_slice::<ObjectWithMetadata>(&body).ok().map(|written| written.metadata);
-        let name =
-            written.as_ref().and_then(|metadata| metadata.name.clone()).or_else(|| target.name.clone());
+        let name = written.and_then(|metadata| metadata.name.clone()).or_else(|| target.name.clone());
         let target = Target { name, ..target.clone() };
         let key = target.key();
-        let has_arrived = || match (self.mirror.get(&key), &written) {
+        let has_arrived = || match (self.mirror.get(&key), written) {
             (None, _) => is_deletion,
             (Some(object), _) if is_deletion => object.metadata.deletion_timestamp.is_some(),
             (Some(object), Some(written)) if written.resource_version.is_some() => {
@@ -246,11 +263,9 @@ impl Guard {
         target
     }
 
-    /// Records a new object. For a namespace or the definition of a kind, it also gives the student the rights to use
-    /// it.
-    async fn adopt(&self, target: &Target) -> Result<(), ClusterError> {
+    /// Gives the student the rights to use a new namespace, or the kind of a new definition.
+    async fn grant_use_of(&self, target: &Target) -> Result<(), ClusterError> {
         let Some(name) = target.name.as_deref() else { return Ok(()) };
-        self.note_creation(target, target.key()).await?;
         if target.is("", "namespaces") {
             self.open_namespace(name).await?;
         } else if target.is("apiextensions.k8s.io", "customresourcedefinitions")
@@ -269,7 +284,7 @@ impl Guard {
                 let patch = json!({"metadata": {"labels": {ENFORCE: level.name()}}});
                 self.api.patch(&format!("/api/v1/namespaces/{name}"), MERGE_PATCH, &patch).await?;
             }
-            roles::grant_namespace(&self.api, name).await?;
+            roles::grant_namespace(&self.ownership, name).await?;
         }
         let account = key_in(&folder_of("", "serviceaccounts"), Some(name), "default");
         self.mirror.wait_for(ACCOUNT_WAIT, || self.mirror.get(&account)).await;

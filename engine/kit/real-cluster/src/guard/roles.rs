@@ -13,12 +13,13 @@ use labkit_text::text;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::rules::OPEN_CLUSTER_KINDS;
+use super::rules::{DEFAULT, OPEN_CLUSTER_KINDS};
 use super::target::Target;
 use crate::api::{ApiServer, JSON_PATCH, parse};
 use crate::error::ClusterError;
 use crate::kinds::{Kind, folder_of, key_in};
 use crate::mirror::Mirror;
+use crate::ownership::Ownership;
 
 /// The name of the user, of its ClusterRole for the whole cluster, and of its bindings.
 pub(super) const STUDENT: &str = "labkit:student";
@@ -44,14 +45,17 @@ struct Binding {
     role_ref: RoleRef,
 }
 
-/// The keys of the objects that [`create`] makes.
-pub(super) fn keys() -> [String; 3] {
-    [("clusterroles", STUDENT), ("clusterroles", IN_NAMESPACE), ("clusterrolebindings", STUDENT)]
-        .map(|(plural, name)| key_in(&folder_of(GROUP, plural), None, name))
+/// The key of the binding with which [`grant_namespace`] opens `default`.
+pub(crate) fn key_of_binding_in_default() -> String {
+    key_in(&folder_of(GROUP, "rolebindings"), Some(DEFAULT), STUDENT)
 }
 
 /// Creates the student's two ClusterRoles, and binds the one for the whole cluster.
-pub(super) async fn create(api: &ApiServer, kinds: &[Kind], level: PodSecurity) -> Result<(), ClusterError> {
+pub(super) async fn create(
+    ownership: &Ownership,
+    kinds: &[Kind],
+    level: PodSecurity,
+) -> Result<(), ClusterError> {
     // A privileged pod has its node, so fewer rights would protect nothing.
     let everywhere = match level {
         PodSecurity::Privileged => vec![rule("*", vec!["*".to_owned()], &ALL)],
@@ -60,15 +64,15 @@ pub(super) async fn create(api: &ApiServer, kinds: &[Kind], level: PodSecurity) 
     let mut in_namespace: Vec<PolicyRule> =
         kinds.iter().filter(|kind| kind.is_namespaced).map(rule_in_namespace).collect();
     // The built-in roles also name resources that no server has any longer, and a student may want to bind them.
-    let admin: Option<ClusterRole> = api.find(&format!("{ROOT}/clusterroles/admin")).await?;
+    let admin: Option<ClusterRole> = ownership.api.find(&format!("{ROOT}/clusterroles/admin")).await?;
     in_namespace.extend(admin.and_then(|role| role.rules).unwrap_or_default());
     for (name, rules) in [(STUDENT, everywhere), (IN_NAMESPACE, in_namespace)] {
         let role = json!({"metadata": {"name": name}, "rules": rules});
-        api.create(&format!("{ROOT}/clusterroles"), &with_kind("ClusterRole", role)).await?;
+        ownership.create(&format!("{ROOT}/clusterroles"), &with_kind("ClusterRole", role)).await?;
     }
-    api.create(&format!("{ROOT}/clusterrolebindings"), &with_kind("ClusterRoleBinding", binding(STUDENT)))
-        .await?;
-    Ok(())
+    ownership
+        .create(&format!("{ROOT}/clusterrolebindings"), &with_kind("ClusterRoleBinding", binding(STUDENT)))
+        .await
 }
 
 fn rules_everywhere(kinds: &[Kind]) -> Vec<PolicyRule> {
@@ -110,10 +114,11 @@ pub(super) fn creates_unbound_role(target: &Target, request: &Request, mirror: &
     !is_bound && !is_aggregated && role.aggregation_rule.is_none()
 }
 
-pub(super) async fn grant_namespace(api: &ApiServer, namespace: &str) -> Result<(), ClusterError> {
+pub(super) async fn grant_namespace(ownership: &Ownership, namespace: &str) -> Result<(), ClusterError> {
     let collection = format!("{ROOT}/namespaces/{namespace}/rolebindings");
-    api.create(&collection, &with_kind("RoleBinding", binding(IN_NAMESPACE))).await?;
-    await_permission(api, json!({"namespace": namespace, "verb": "create", "resource": "pods"})).await
+    ownership.create(&collection, &with_kind("RoleBinding", binding(IN_NAMESPACE))).await?;
+    await_permission(&ownership.api, json!({"namespace": namespace, "verb": "create", "resource": "pods"}))
+        .await
 }
 
 /// Adds a custom kind that the run has defined.

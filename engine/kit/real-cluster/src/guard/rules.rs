@@ -1,6 +1,8 @@
 //! Decides whether a step may write to a target, and with whose rights. The refusals are part of an API response, so they are
 //! in English, like those of the API server.
 
+use std::collections::BTreeSet;
+
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolume};
 use labkit_course::PodSecurity;
 use labkit_kinds::stored::StoredKind;
@@ -9,7 +11,6 @@ use serde_json::Value;
 
 use super::target::Target;
 use crate::kinds::{folder_of, key_in};
-use crate::reservation::Record;
 
 /// The only namespace that was there before a run and that its steps may write to.
 pub(crate) const DEFAULT: &str = "default";
@@ -41,35 +42,39 @@ pub(super) enum Permit {
     Inspected,
 }
 
+/// The keys of the objects in a cluster, by who has created them. Of other namespaces than `default`, it has only the run's.
+#[derive(Debug, Default)]
+pub(crate) struct Inventory {
+    pub before: BTreeSet<String>,
+    pub of_run: BTreeSet<String>,
+    /// What somebody else has created since the run began.
+    pub of_others: BTreeSet<String>,
+}
+
 pub(crate) fn is_open_cluster_kind(group: &str, plural: &str) -> bool {
     OPEN_CLUSTER_KINDS.contains(&(group, plural))
 }
 
 /// Whether a step may write to a target, in a cluster that only this run has changed.
-pub(crate) fn is_allowed(actor: Actor, target: &Target, record: &Record) -> bool {
-    permit(actor, target, false, record).is_ok()
+pub(crate) fn is_allowed(actor: Actor, target: &Target, inventory: &Inventory) -> bool {
+    permit(actor, target, inventory).is_ok()
 }
 
 /// Decides how a write is sent, or returns the message with which it is refused.
-///
-/// `exists` tells whether the target is in the cluster now.
-pub(super) fn permit(actor: Actor, target: &Target, exists: bool, record: &Record) -> Result<Permit, String> {
-    let key = target.key();
+pub(super) fn permit(actor: Actor, target: &Target, inventory: &Inventory) -> Result<Permit, String> {
     if let Some(namespace) = target.namespace.as_deref().filter(|namespace| *namespace != DEFAULT) {
         let own_key = key_in(&folder_of("", "namespaces"), None, namespace);
-        if record.before.contains(&own_key) {
+        if inventory.before.contains(&own_key) {
             return Err(format!(
                 "labkit does not write to the namespace {namespace}, which was there before the lab"
             ));
         }
     }
-    let is_earlier = match target.name {
-        Some(_) => record.before.contains(&key),
-        None => record.before.iter().any(|earlier| earlier.starts_with(&key)),
-    };
-    let is_foreign = target.namespace.is_none() && exists && !record.created.contains(&key);
-    if is_earlier || (is_foreign && (actor == Actor::Student || target.is("", "namespaces"))) {
+    if target.is_among(&inventory.before) {
         return Err("labkit does not change or delete what was there before the lab".to_owned());
+    }
+    if target.is_among(&inventory.of_others) && (actor == Actor::Student || target.is("", "namespaces")) {
+        return Err("labkit does not change or delete what somebody else has created".to_owned());
     }
     let Target { group, plural, .. } = target;
     if actor == Actor::Lab || target.namespace.is_some() || is_open_cluster_kind(group, plural) {
@@ -78,7 +83,7 @@ pub(super) fn permit(actor: Actor, target: &Target, exists: bool, record: &Recor
     if target.is("", "namespaces") || target.is("", "persistentvolumes") {
         return Ok(Permit::Inspected);
     }
-    if record.created.contains(&format!("{}{plural}.{group}", StoredKind::definitions_folder())) {
+    if inventory.of_run.contains(&format!("{}{plural}.{group}", StoredKind::definitions_folder())) {
         return Ok(Permit::Plain);
     }
     Err(format!(
@@ -148,16 +153,15 @@ mod tests {
     #[track_caller]
     fn check(actor: Actor, path: &str, expected: Option<Permit>) {
         let keys = |keys: &[&str]| keys.iter().map(|key| format!("/registry/{key}")).collect();
-        let record = Record {
+        let inventory = Inventory {
             before: keys(&["namespaces/default", "namespaces/kube-system", "configmaps/default/old"]),
-            created: keys(&[
+            of_run: keys(&[
                 "namespaces/shop",
                 "apiextensions.k8s.io/customresourcedefinitions/tills.example.com",
             ]),
-            ..Record::default()
+            of_others: keys(&["namespaces/other", "secrets/default/other"]),
         };
-        let exists = path.ends_with("/other");
-        assert_eq!(permit(actor, &Target::parse(path).unwrap(), exists, &record).ok(), expected, "{path}");
+        assert_eq!(permit(actor, &Target::parse(path).unwrap(), &inventory).ok(), expected, "{path}");
     }
 
     #[test]
@@ -170,6 +174,13 @@ mod tests {
             check(actor, "/api/v1/namespaces/other", None);
             check(actor, "/api/v1/namespaces/default/configmaps/new", Some(Permit::Plain));
         }
+    }
+
+    #[test]
+    fn a_student_does_not_change_what_somebody_else_has_created() {
+        check(Actor::Student, "/api/v1/namespaces/default/secrets/other", None);
+        check(Actor::Student, "/api/v1/namespaces/default/secrets", None);
+        check(Actor::Student, "/api/v1/namespaces/default/secrets/new", Some(Permit::Plain));
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! What the path of a request names.
 
+use std::collections::BTreeSet;
+
 use percent_encoding::percent_decode_str;
 
 use crate::kinds::{folder_of, key_in};
@@ -59,6 +61,15 @@ impl Target {
         segments.push(&self.plural);
         segments.extend(self.name.as_deref().filter(|name| *name != Target::NEW_NAME));
         segments.join("/")
+    }
+
+    /// Whether one of the keys is that of the object, or of an object in the collection.
+    pub fn is_among(&self, keys: &BTreeSet<String>) -> bool {
+        let key = self.key();
+        match self.name {
+            Some(_) => keys.contains(&key),
+            None => keys.iter().any(|other| other.starts_with(&key)),
+        }
     }
 
     /// The key of the object. For a collection, the prefix of its keys.
