@@ -9,6 +9,7 @@
 //! | several files that must be new | [`create_files`] |
 //! | several files in the place of those that labkit has read | [`replace_files`] |
 //! | a folder that is written again and again, and to which people add files | [`OutputFolder`] |
+//! | such a folder, a few files at a time and from several processes | [`SharedFolder`] |
 //! | a folder that only labkit writes | [`NewFolder`] |
 //!
 //! # Invariants
@@ -28,6 +29,9 @@ mod sync;
 pub use aside::{copy_aside, set_aside};
 pub use editable::{EditableFile, Replacement};
 pub use error::{Conflict, FolderError};
-pub use folder::{Files, NewFolder, OutputFolder, create_files, is_vacant, read_files, replace_files};
-pub use replace::{Access, Prepared, create, replace};
+pub use folder::{
+    Batch, FileChange, Files, KeptFile, NewFolder, OutputFolder, SharedFolder, create_files, is_vacant,
+    read_files, replace_files,
+};
+pub use replace::{Access, Prepared, create, is_temporary, replace};
 pub use sync::sync_parent;

@@ -49,6 +49,13 @@ pub fn create(path: &Path, content: impl AsRef<[u8]>, access: Access) -> io::Res
     sync_parent(path)
 }
 
+/// Whether a file has the name of a temporary one, which a crash can leave: `.tmp` and six letters or digits.
+pub fn is_temporary(path: &Path) -> bool {
+    let random = path.file_name().and_then(|name| name.to_str()?.strip_prefix(".tmp"));
+    random.is_some_and(|random| random.len() == 6 && random.bytes().all(|byte| byte.is_ascii_alphanumeric()))
+        && path.is_file()
+}
+
 /// Whether a path is a device, a pipe, a socket, or one of this process's open files.
 fn is_stream(path: &Path) -> bool {
     let is_descriptor = path == Path::new("/dev/stderr") || path.starts_with("/dev/fd");

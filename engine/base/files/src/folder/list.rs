@@ -30,14 +30,18 @@ impl List {
     }
 
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut text = HEADER.to_owned();
+        format!("{HEADER}{}", self.lines()).into_bytes()
+    }
+
+    pub fn lines(&self) -> String {
+        let mut text = String::new();
         for (name, digests) in &self.0 {
             let name = percent_encode(name.as_os_str().as_bytes(), ESCAPED).to_string();
             for digest in digests {
                 text += &format!("{digest}  {name}\n");
             }
         }
-        text.into_bytes()
+        text
     }
 
     pub fn names(&self) -> impl Iterator<Item = &Path> {
@@ -46,6 +50,10 @@ impl List {
 
     pub fn has_name(&self, name: &Path) -> bool {
         self.0.contains_key(name)
+    }
+
+    pub fn has_several_contents(&self, name: &Path) -> bool {
+        self.0.get(name).is_some_and(|digests| digests.len() > 1)
     }
 
     /// Whether labkit wrote this content to the file.

@@ -5,6 +5,7 @@ mod list;
 mod new_folder;
 mod output;
 mod plan;
+mod shared;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -15,6 +16,7 @@ use std::path::PathBuf;
 
 pub use new_folder::NewFolder;
 pub use output::{OutputFolder, create_files, replace_files};
+pub use shared::{Batch, FileChange, KeptFile, SharedFolder};
 pub use tree::{is_vacant, read_files};
 
 /// The contents of files, by their paths inside a folder.
