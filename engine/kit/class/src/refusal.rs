@@ -60,9 +60,13 @@ impl Refusal {
         if current == seen || current == wanted {
             return Ok(());
         }
-        Err(Refusal::conflict(text!(
+        Err(Refusal::changed_meanwhile())
+    }
+
+    pub fn changed_meanwhile() -> Refusal {
+        Refusal::conflict(text!(
             "Somebody else has changed this in the meantime, so yours was not saved. To replace theirs, save again."
-        )))
+        ))
     }
 
     pub fn busy() -> Refusal {

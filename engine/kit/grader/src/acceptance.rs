@@ -6,6 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use labkit_files::{Access, replace};
 use labkit_reports::report::Source;
 use labkit_text::{Text, text};
 use labkit_work::EntryId;
@@ -13,10 +14,9 @@ use labkit_work::EntryId;
 use crate::class::StudentSubmission;
 use crate::gradebook::GradedLab;
 use crate::result_paths::file_name;
-use crate::stored::write_together;
 
 /// The folder beside a lab's `reports/`.
-const ACCEPTED: &str = ".accepted";
+pub(crate) const ACCEPTED: &str = ".accepted";
 
 /// A decision about one student's work in one lab.
 #[derive(Debug, Clone)]
@@ -86,7 +86,8 @@ impl Acceptance {
     pub fn store(&self, file: &Path) -> io::Result<()> {
         match self.version {
             Some(version) => {
-                write_together(&[(file.to_owned(), format!("{version}\n").into_bytes())]).map(drop)
+                fs::create_dir_all(file.parent().unwrap_or(file))?;
+                replace(file, format!("{version}\n"), Access::Private)
             }
             None if file.exists() => fs::remove_file(file),
             None => Ok(()),

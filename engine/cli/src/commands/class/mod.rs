@@ -71,9 +71,10 @@ pub fn run(screen: &Screen, global: &Global, command: ClassCommand) -> Outcome {
         }
         ClassCommand::Forget(arguments) => {
             let (folder, member) = arguments.find()?;
-            folder
-                .forget(member.key(), &Author::Command)
-                .map_err(|error| cannot_write(&arguments.dir, &error))?;
+            let forgotten = folder.forget(member.key(), &Author::Command);
+            for kept in forgotten.map_err(|error| cannot_write(&arguments.dir, &error))? {
+                screen.warn(kept);
+            }
             let id = &member.student.id;
             if screen.json {
                 screen.print_json(&JsonOutput::Forgotten(id));

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_class::{Folder, Listener, Room};
 use labkit_course_files::OpenCourse;
+use labkit_files::FolderError;
 use labkit_grader::KnownLab;
 use labkit_grader::class_folder::{SETTINGS, check_settings, enrolled};
 use labkit_grader::run::{read_policy, read_rosters};
@@ -53,6 +54,11 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     let dir = &arguments.dir;
     check_release(&dir.join(SETTINGS))?;
     check_settings(dir)?;
+    let conflicts = Folder::foreign_files(dir);
+    if !conflicts.is_empty() {
+        let failure = Failure::usage(FolderError::Conflicts(conflicts).message());
+        return Err(failure.next(text!("move what is in the way, or choose another folder for the class")));
+    }
     let has_engine = module::find(arguments.engine.as_deref())?.is_some();
     // A server must come back after a crash, so a mistake in a file that the class already follows only shows on the wall.
     if Folder::existing(dir).is_none_or(|folder| !folder.follows_rosters(&arguments.roster)) {

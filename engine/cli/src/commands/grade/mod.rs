@@ -90,9 +90,11 @@ fn grade(
     }
     let _lock = lock_gradebook(options)?;
     let host = GradeHost { screen, global, arguments, interrupted: &interrupted };
-    let inputs = Inputs::read(&host, options, lab)?;
+    let mut inputs = Inputs::read(&host, options, lab)?;
     let run = Run { host: &host, options, inputs: &inputs };
-    let mut graded = run.grade_labs()?;
+    let graded = run.grade_labs();
+    run.report_kept_files();
+    let mut graded = graded?;
     let finished = graded.check_finished(options).map_err(Failure::from);
     if inputs.has_previous_gradebook() && interrupted.load(Ordering::Relaxed) {
         screen.print_error(text!("The gradebook was not changed."));
@@ -109,11 +111,14 @@ fn grade(
         // A pod has succeeded if each submission has a report. The final run retries the pending ones.
         return Ok(finished.and(Ok(if graded.has_bug() { Exit::Bug } else { Exit::Passed })));
     }
+    inputs.read_edits(&host, options);
+    let run = Run { host: &host, options, inputs: &inputs };
     let course = CourseRun::finish(&run, graded)?;
     // The server takes any output for a sign that the gradebook was written.
     if !arguments.for_wall || course.written.is_ok() {
         print_course(screen, format, &run, &course);
     }
+    run.report_kept_files();
     let exit = course.exit();
     let saved = course.written.and(course.report).and(course.lowered).map_err(Failure::from);
     Ok(saved.and(finished).and(Ok(exit)))

@@ -1,5 +1,7 @@
 //! `labkit class serve`: links, stored work and exams. `roles`: what each link may do. `term`: the wall's pages.
+//! `own_files`: the instructor's files.
 
+mod own_files;
 mod roles;
 mod term;
 
@@ -169,7 +171,7 @@ fn released_work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
         env!("CARGO_BIN_EXE_labkit"),
     ]);
     limited.current_dir(home.path()).env("HOME", home.path());
-    let server = Server::of(limited);
+    let mut server = Server::of(limited);
     let bomi = token_of(&home, "1002");
     assert_eq!(server.send(&bomi, "PUT work/secret", &work(None)).status, 507);
     assert_eq!(server.send(&bomi, "POST records/secret", &records).status, 507);
@@ -191,6 +193,8 @@ fn released_work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
         "{}",
         home.read("mine/gradebook.csv")
     );
+    let log = server.kill();
+    assert_eq!(log.matches("a request was refused").count(), 1, "{log}");
 }
 
 #[test]

@@ -5,20 +5,20 @@ use serde_json::{Value, json};
 use super::{Server, token, token_of};
 use crate::home::{Home, wait_for};
 
-struct Term {
-    home: Home,
-    server: Server,
+pub(super) struct Term {
+    pub home: Home,
+    pub server: Server,
 }
 
 impl Term {
-    fn start(flags: &str) -> Term {
+    pub fn start(flags: &str) -> Term {
         let home = Home::with_samples("0.1.0-f5be279c/class");
         let server = Server::start(&home, flags);
         Term { home, server }
     }
 
     #[track_caller]
-    fn order(&self, path: &str, body: Value) -> Value {
+    pub fn order(&self, path: &str, body: Value) -> Value {
         self.server.ask(&self.server.token("wall"), &format!("POST staff/{path}"), &body.to_string())
     }
 
@@ -30,11 +30,11 @@ impl Term {
         self.server.ask(&self.server.token("wall"), "GET staff/wall?lab=quiz", "")
     }
 
-    fn key(&self, id: &str) -> String {
+    pub fn key(&self, id: &str) -> String {
         token_of(&self.home, id)[..16].to_owned()
     }
 
-    fn gradebook(&self) -> String {
+    pub fn gradebook(&self) -> String {
         let reply = self.server.send(&self.server.token("wall"), "GET staff/gradebook.csv", "");
         assert_eq!(reply.status, 200, "{}", reply.body);
         reply.body

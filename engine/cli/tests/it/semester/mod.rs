@@ -4,6 +4,7 @@
 mod copies;
 mod course;
 mod one_lab;
+pub mod own_files;
 mod platforms;
 mod recipes;
 mod uploads;

@@ -8,10 +8,10 @@ use crate::home::{CommandOutput, Home};
 use crate::submission_forms::zipped;
 
 const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\n";
-const WORD: &str =
+pub const WORD: &str =
     "{id: word, title: Word, points: 4, hint: Think of etcd., answer: {id: word, equals: \"'raft'\"}}";
-const COUNT: &str = "{id: count, title: Count, points: 6, answer: {id: count, equals: '3'}}";
-const ESSAY: &str = "{id: why, title: Why?, points: 0, answer: {id: why, instructorPoints: 5}}";
+pub const COUNT: &str = "{id: count, title: Count, points: 6, answer: {id: count, equals: '3'}}";
+pub const ESSAY: &str = "{id: why, title: Why?, points: 0, answer: {id: why, instructorPoints: 5}}";
 const KOREAN_ROSTER: &str = "이름,성,\"id 번호\",\"이메일 주소\",모둠\n소라,한,1001,sora@x.example,\n보미,고,1002,bomi@x.example,\n\
     준,이,1003,jun@x.example,\n미나,박,1004,mina@x.example,\n";
 
@@ -31,7 +31,7 @@ pub fn course(policy: &str) -> Home {
     home
 }
 
-fn write_lab(home: &Home, name: &str, checks: &[&str]) {
+pub fn write_lab(home: &Home, name: &str, checks: &[&str]) {
     let body = format!(
         "title: Lab {name}\nminutes: 1\ncluster: {{etcd: {{members: 1}}}}\ntasks: [{{id: find, checks: [{}]}}]\n",
         checks.join(", ")

@@ -5,11 +5,14 @@ use std::io::{self, ErrorKind, Write};
 use std::path::PathBuf;
 
 use jiff::Timestamp;
-use labkit_grader::class_folder::{lock, write_synced};
+use labkit_files::{Access, replace};
+use labkit_grader::class_folder::lock;
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::Folder;
+
+pub(super) const CHANGES: &str = "changes.jsonl";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -60,13 +63,16 @@ impl Change {
 
 impl Folder {
     pub(crate) fn changes_file(&self) -> PathBuf {
-        self.0.join("changes.jsonl")
+        self.0.join(CHANGES)
     }
 
     pub fn record(&self, change: Change) -> io::Result<()> {
         let _lock = lock(&self.0, "changes")?;
         let mut file = OpenOptions::new().create(true).append(true).open(self.changes_file())?;
+        let size = file.metadata()?.len();
+        // Take back a part of the line, because it would make the next one unreadable.
         file.write_all((serde_json::to_string(&change)? + "\n").as_bytes())
+            .inspect_err(|_| drop(file.set_len(size)))
     }
 
     /// Returns the changes, the oldest first. A line that a crash has cut is skipped.
@@ -86,6 +92,6 @@ impl Folder {
                 lines += &(serde_json::to_string(&change)? + "\n");
             }
         }
-        write_synced(&self.changes_file(), lines.as_bytes())
+        replace(&self.changes_file(), lines, Access::Private)
     }
 }

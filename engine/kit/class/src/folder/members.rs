@@ -3,12 +3,18 @@
 use std::fs::{self, File};
 use std::io;
 
-use labkit_grader::class_folder::{Member, Members, STUDENT, STUDENT_COPY, WORK, lock, write_synced};
+use labkit_files::{Access, SharedFolder, replace, sync_parent};
+use labkit_grader::class_folder::{LINKS, Member, Members, STUDENT, STUDENT_COPY, lock};
+use labkit_grader::{describe_kept, remove_results};
 use labkit_reports::report::csv::{id_cell, line};
-use labkit_text::text;
+use labkit_text::{Text, text};
 
 use super::{Author, Change, EARLIER_GRADEBOOK, Folder};
 use crate::secrets::{new_token, secret};
+
+const LINKS_HEADER: &str = "\u{feff}id,name,email,link\r\n";
+/// The list with which labkit notices that `links.csv` was edited.
+const LINKS_LIST: &str = ".labkit-links";
 
 impl Folder {
     pub fn members(&self) -> io::Result<Members> {
@@ -29,13 +35,13 @@ impl Folder {
         if member.token.is_empty() {
             member.token = new_token();
             fs::create_dir(member.folder(&self.0))?;
-            File::open(self.0.join(WORK))?.sync_all()?;
+            sync_parent(&member.folder(&self.0))?;
         }
         let folder = member.folder(&self.0);
         let json = serde_json::to_vec_pretty(member)?;
         // The copy comes first, so that it never has a link that was revoked.
-        fs::write(folder.join(STUDENT_COPY), &json)?;
-        write_synced(&folder.join(STUDENT), &json)
+        replace(&folder.join(STUDENT_COPY), &json, Access::Private)?;
+        replace(&folder.join(STUDENT), &json, Access::Private)
     }
 
     pub fn link(&self, member: &Member) -> io::Result<String> {
@@ -59,20 +65,26 @@ impl Folder {
     }
 
     /// Deletes a student with all work and all recorded changes, and the gradebook, which the server makes again.
-    pub fn forget(&self, key: &str, by: &Author) -> io::Result<()> {
+    /// Describes the edited files of the gradebook, which are kept.
+    pub fn forget(&self, key: &str, by: &Author) -> io::Result<Vec<Text>> {
         let _locks = (self.lock_members()?, lock(&self.0, "gradebook")?);
         let members = self.with_merged(key)?;
+        // The gradebook goes first, so that the command can be repeated if that fails.
+        let kept = remove_results(&self.0, &self.gradebook())?;
+        let earlier = self.0.join(EARLIER_GRADEBOOK);
+        if earlier.exists() {
+            fs::remove_dir_all(earlier)?;
+        }
         for member in &members {
             // This invalidates the link, so that no request writes work while it is deleted.
             fs::remove_file(member.folder(&self.0).join(STUDENT))?;
             fs::remove_dir_all(member.folder(&self.0))?;
         }
-        let gradebooks = [self.gradebook(), self.0.join(EARLIER_GRADEBOOK)];
-        gradebooks.iter().filter(|folder| folder.exists()).try_for_each(fs::remove_dir_all)?;
         self.write_links()?;
         let keys: Vec<&str> = members.iter().map(Member::key).collect();
         self.forget_changes(&keys)?;
-        self.record(Change::new(by, text!("deleted a student and all of the student's work")))
+        self.record(Change::new(by, text!("deleted a student and all of the student's work")))?;
+        Ok(kept)
     }
 
     fn with_merged(&self, key: &str) -> io::Result<Vec<Member>> {
@@ -87,14 +99,24 @@ impl Folder {
         let members = self.members()?;
         let mut present: Vec<_> = members.distinct().filter(|member| !member.has_left()).collect();
         present.sort_by_key(|member| &member.student.id);
-        let mut table = "\u{feff}id,name,email,link\r\n".to_owned();
+        let mut table = LINKS_HEADER.to_owned();
         for Member { student, token, .. } in present {
             let link = settings.join_link(token);
             table += &line(&[id_cell(&student.id), student.name.clone(), student.email.clone(), link]);
         }
-        if fs::read(self.links()).is_ok_and(|stored| stored == table.as_bytes()) {
-            return Ok(());
+        let folder = SharedFolder::new(&self.0, LINKS_LIST);
+        // Releases up to 0.3.0 kept no list. A table with other columns is not theirs.
+        if !folder.has_list()
+            && fs::read(self.links()).is_ok_and(|found| found.starts_with(LINKS_HEADER.as_bytes()))
+        {
+            folder.adopt(&[LINKS.into()])?;
         }
-        write_synced(&self.links(), table.as_bytes())
+        let mut kept = Vec::new();
+        folder
+            .prepare(&[(LINKS.into(), Some(table.into_bytes()))], Access::Private)?
+            .commit(|file| kept.push(file))?;
+        // The long list stays valid.
+        let _ = folder.tidy_list();
+        kept.iter().try_for_each(|file| self.record(Change::new(&Author::File, describe_kept(file))))
     }
 }

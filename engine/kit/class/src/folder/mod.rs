@@ -14,13 +14,15 @@ use std::io;
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use labkit_grader::class_folder::{GRADEBOOK, LINKS, SETTINGS, WORK};
+use labkit_files::{Conflict, is_temporary};
+use labkit_grader::class_folder::{GRADEBOOK, LINKS, MARKS, SETTINGS, SETTINGS_COPY, WORK};
 
 pub use changes::{Author, Change};
 pub(crate) use settings::{Assistant, Settings};
 
 /// The gradebook that the wall of earlier releases made for each download.
 const EARLIER_GRADEBOOK: &str = ".grades";
+const SERVER_LOCK: &str = ".lock";
 
 #[derive(Debug, Clone)]
 pub struct Folder(PathBuf);
@@ -29,6 +31,15 @@ impl Folder {
     /// Opens the folder of a class that has been served before.
     pub fn existing(path: &Path) -> Option<Folder> {
         path.join(SETTINGS).is_file().then(|| Folder(path.to_owned()))
+    }
+
+    /// Returns the files that are in the way of a new class in a folder. A folder that has been served before has none.
+    pub fn foreign_files(path: &Path) -> Vec<Conflict> {
+        if [SETTINGS, SETTINGS_COPY, SERVER_LOCK].iter().any(|name| path.join(name).exists()) {
+            return Vec::new();
+        }
+        let files = [LINKS, MARKS, changes::CHANGES].map(|name| path.join(name));
+        files.into_iter().filter(|file| file.symlink_metadata().is_ok()).map(Conflict::Foreign).collect()
     }
 
     /// Creates or opens the folder of a class, and makes it private to its owner.
@@ -43,7 +54,7 @@ impl Folder {
 
     /// Keeps other servers out of the folder until the file is closed. Returns `None` if another one has it.
     pub fn lock(&self) -> io::Result<Option<File>> {
-        let file = File::create(self.0.join(".lock"))?;
+        let file = File::create(self.0.join(SERVER_LOCK))?;
         Ok(file.try_lock().is_ok().then_some(file))
     }
 
@@ -69,7 +80,7 @@ impl Folder {
         let students = fs::read_dir(self.0.join(WORK))?.flatten().map(|entry| entry.path());
         for folder in students.filter(|path| path.is_dir()).chain([self.0.clone()]) {
             for entry in fs::read_dir(folder)?.flatten() {
-                if entry.file_name().to_string_lossy().starts_with(".tmp") && entry.path().is_file() {
+                if is_temporary(&entry.path()) {
                     fs::remove_file(entry.path())?;
                 }
             }

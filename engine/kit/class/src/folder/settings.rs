@@ -1,9 +1,10 @@
-//! `class.json`. Only the server writes it.
+//! `class.json`. Only the server writes it. A version that differs from the server's copy is kept beside it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
+use std::{fs, io};
 
-use labkit_grader::class_folder::{ExamSchedule, SETTINGS, SETTINGS_COPY, read_settings, write_synced};
+use labkit_files::{Access, copy_aside, replace};
+use labkit_grader::class_folder::{ExamSchedule, SETTINGS, SETTINGS_COPY, read_settings};
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 
@@ -80,9 +81,16 @@ impl Folder {
 
     pub(crate) fn store_settings(&self, settings: &Settings) -> io::Result<()> {
         let json = serde_json::to_vec_pretty(settings)?;
+        let path = self.0.join(SETTINGS);
+        let copy = self.0.join(SETTINGS_COPY);
+        if let (Ok(found), Ok(written)) = (fs::read(&path), fs::read(&copy))
+            && found != written
+        {
+            copy_aside(&path, &found, "edited")?;
+        }
         // The copy comes first, so that it never has a link that was revoked.
-        write_synced(&self.0.join(SETTINGS_COPY), &json)?;
-        write_synced(&self.0.join(SETTINGS), &json)
+        replace(&copy, &json, Access::Private)?;
+        replace(&path, &json, Access::Private)
     }
 }
 
@@ -105,7 +113,7 @@ mod tests {
         let folder = Folder::create(class.path()).unwrap();
         let settings = Settings::default().served_at("a", false);
         folder.store_settings(&settings).unwrap();
-        std::fs::write(class.path().join(SETTINGS), "").unwrap();
+        fs::write(class.path().join(SETTINGS), "").unwrap();
         assert_eq!(folder.settings().unwrap().staff_token, settings.staff_token);
     }
 }

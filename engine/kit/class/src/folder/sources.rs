@@ -5,10 +5,13 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_grader::class_folder::{GOOD_POLICY, POLICY, roster_file, roster_files, write_synced};
-use labkit_storage::files::move_aside;
+use labkit_files::{Access, EditableFile, Replacement, copy_aside, set_aside};
+use labkit_grader::class_folder::{GOOD_POLICY, POLICY, roster_file, roster_files};
 
 use super::Folder;
+
+/// The label of a roster or a policy that another one has replaced.
+const REPLACED: &str = "replaced";
 
 impl Folder {
     pub fn policy(&self) -> PathBuf {
@@ -47,12 +50,28 @@ impl Folder {
         Ok(set_aside)
     }
 
-    /// Replaces the content of the roster or the policy. A link stays one, unless its target is gone.
-    pub(crate) fn write_source(path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let Ok(target) = path.canonicalize() else { return write_synced(path, bytes) };
-        let permissions = target.metadata()?.permissions();
-        write_synced(&target, bytes)?;
-        fs::set_permissions(target, permissions)
+    /// Replaces the content of the roster or the policy, unless it was saved since it was read. A link stays one.
+    pub(crate) fn write_source(file: &mut EditableFile, bytes: &[u8]) -> io::Result<Replacement> {
+        let access = if file.content().is_some() { Access::Usual } else { Access::Private };
+        file.replace(bytes, access)
+    }
+
+    /// Replaces the content of a roster, and keeps what it had.
+    pub(crate) fn replace_roster(&self, index: usize, bytes: &[u8]) -> io::Result<()> {
+        let mut file = EditableFile::read(&roster_file(&self.0, index))?;
+        loop {
+            if let Some(old) = file.content().filter(|old| *old != bytes) {
+                copy_aside(file.path(), old, REPLACED)?;
+            }
+            if Folder::write_source(&mut file, bytes)? == Replacement::Done {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Keeps a version of the policy that its file no longer has, and returns the path of the copy.
+    pub(crate) fn keep_policy(&self, source: &str) -> io::Result<PathBuf> {
+        copy_aside(&self.policy(), source.as_bytes(), REPLACED)
     }
 }
 
@@ -79,10 +98,7 @@ fn remove(place: &Path, successor: Option<&[u8]>) -> io::Result<Option<PathBuf>>
     if metadata.is_symlink() || Some(&fs::read(place)?[..]) == successor {
         return fs::remove_file(place).map(|()| None);
     }
-    let kept = place.with_added_extension("replaced");
-    move_aside(&kept)?;
-    fs::rename(place, &kept)?;
-    Ok(Some(kept))
+    set_aside(place, REPLACED)
 }
 
 /// Returns the path from a folder to a target. A relative link stays valid if the class moves together with its files.
@@ -102,11 +118,15 @@ mod tests {
         let folder = Folder::create(&home.path().join("fall")).unwrap();
         let own = home.path().join("mine.yaml");
         fs::write(&own, "mine").unwrap();
-        Folder::write_source(&folder.policy(), b"from the wall").unwrap();
+        let write = |bytes: &[u8]| {
+            let mut file = EditableFile::read(&folder.policy()).unwrap();
+            assert_eq!(Folder::write_source(&mut file, bytes).unwrap(), Replacement::Done);
+        };
+        write(b"from the wall");
         let set_aside = folder.link_policy(&own).unwrap().unwrap();
         assert_eq!(fs::read_to_string(set_aside).unwrap(), "from the wall");
         assert_eq!(fs::read_link(folder.policy()).unwrap(), Path::new("../mine.yaml"));
-        Folder::write_source(&folder.policy(), b"edited").unwrap();
+        write(b"edited");
         assert_eq!(
             (fs::read_to_string(&own).unwrap().as_str(), folder.link_policy(&own).unwrap()),
             ("edited", None)

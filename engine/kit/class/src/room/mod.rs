@@ -17,6 +17,7 @@ use labkit_grader::KnownLab;
 use labkit_grader::class_folder::{Member, Window, read_settings};
 use labkit_text::{Language, Text, text};
 use parking_lot::Mutex;
+use warp::http::StatusCode;
 
 use crate::code::{self, Guess, Guesses};
 use crate::folder::{Author, Change, Folder, Settings};
@@ -35,6 +36,9 @@ pub(crate) const WORKSHOP_MAX: usize = 2000;
 
 /// A whole workshop can join at once. After that, new participants are slowed down.
 const JOINING_RATE: Rate = Rate { per_second: 10.0, burst: WORKSHOP_MAX as f64 };
+
+/// On a full disk, every computer of the class tries again and again.
+const STORAGE_WARNING_RATE: Rate = Rate { per_second: 1.0 / 60.0, burst: 1.0 };
 
 /// The program that runs the server. It builds books and grades in other processes.
 pub trait Host: Send + Sync {
@@ -78,12 +82,13 @@ pub struct Room {
     /// Held while the settings are written, so that their readers do not wait for the disk.
     editing_settings: Mutex<()>,
     /// Held while the policy's file is read or written.
-    editing_policy: Mutex<()>,
+    editing_policy: Mutex<Option<policy::WallEdits>>,
     pub(crate) grader: Grader,
     pub(crate) problems: Mutex<BTreeMap<Subject, Text>>,
     /// Limits how fast participants are added to a workshop.
     pub(crate) joining: Mutex<TokenBucket>,
     guesses: Mutex<Guesses>,
+    storage_warnings: Mutex<TokenBucket>,
 }
 
 /// What a problem on the wall is about.
@@ -150,6 +155,7 @@ impl Room {
             problems: Mutex::default(),
             joining: Mutex::new(TokenBucket::full(JOINING_RATE, now)),
             guesses: Mutex::new(Guesses::new(now)),
+            storage_warnings: Mutex::new(TokenBucket::full(STORAGE_WARNING_RATE, now)),
         };
         if let Some(warning) = recovery {
             room.host.warn(warning.clone());
@@ -225,6 +231,19 @@ impl Room {
             ));
         }
         self.grader.grade_now();
+    }
+
+    /// Tells the instructor too if a request was refused because of the disk.
+    pub(crate) fn report_refusal(&self, refusal: &Refusal) {
+        if refusal.status == StatusCode::INSUFFICIENT_STORAGE
+            && self.storage_warnings.lock().take(Instant::now())
+        {
+            self.host.warn(text!(
+                "a request was refused because of the folder {folder}: {why}",
+                folder = self.folder.path().display(),
+                why = refusal.message.clone()
+            ));
+        }
     }
 
     /// Shows a problem on the wall and in the terminal, or takes it off the wall.

@@ -1,13 +1,14 @@
 //! Follows the file of the grading policy, and changes it for the wall.
 //!
-//! Invariant: the wall never writes a policy with a mistake, and never writes over one.
+//! Invariant: the wall never writes a policy with a mistake, and never writes over one or over an edit that it has not read.
 
 use std::fs;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
+use labkit_files::{Access, EditableFile, Replacement, replace};
 use labkit_grader::Roster;
-use labkit_grader::class_folder::{Member, enrolled, shown_path, write_synced};
+use labkit_grader::class_folder::{Member, enrolled, shown_path};
 use labkit_text::{Text, text};
 
 use super::{Room, Subject};
@@ -15,11 +16,31 @@ use crate::folder::{Author, Change, Folder};
 use crate::policy::{Edit, LenientPolicy, Policy};
 use crate::refusal::Refusal;
 
+/// How often the wall applies a change to a file that is saved again and again at the same moment.
+const ATTEMPTS_MAX: usize = 3;
+
+/// What the wall has changed since the policy's file was last saved by somebody else. An editor may still have it without that.
+pub(super) struct WallEdits {
+    before: String,
+    after: String,
+}
+
+impl WallEdits {
+    /// Whether a version lacks a line that the wall has added, or has one that it has removed.
+    fn is_undone_by(&self, saved: &str) -> bool {
+        self.before.lines().chain(self.after.lines()).any(|line| {
+            let [before, after, saved] = [&self.before, &self.after, saved]
+                .map(|text| text.lines().filter(|other| *other == line).count());
+            (before < after && saved < after) || (before > after && saved > after)
+        })
+    }
+}
+
 impl Room {
     /// Puts the policy's file in force. If it cannot be used, falls back on its last good version, and tells the wall.
     pub(crate) fn reload_policy(&self) {
-        let _editing = self.editing_policy.lock();
-        let Err(problem) = self.adopt_policy_file() else {
+        let mut wall_edits = self.editing_policy.lock();
+        let Err(problem) = self.adopt_policy_file(&mut wall_edits) else {
             self.set_problem(Subject::Policy, None);
             return;
         };
@@ -35,20 +56,29 @@ impl Room {
     /// Applies the edits that `decide` returns for the current policy.
     pub(crate) fn edit_policy(
         &self,
-        decide: impl FnOnce(&Policy) -> Result<Vec<Edit>, Refusal>,
+        decide: impl Fn(&Policy) -> Result<Vec<Edit>, Refusal>,
     ) -> Result<(), Refusal> {
-        let _editing = self.editing_policy.lock();
-        if self.folder.policy().exists() {
-            let unusable = |problem| Refusal::conflict(text!("Correct the policy's file first: {problem}"));
-            self.adopt_policy_file().map_err(unusable)?;
+        let mut wall_edits = self.editing_policy.lock();
+        let mut file = EditableFile::read(&self.folder.policy())?;
+        for _ in 0..ATTEMPTS_MAX {
+            if let Some(bytes) = file.content() {
+                let unusable =
+                    |problem| Refusal::conflict(text!("Correct the policy's file first: {problem}"));
+                self.adopt_saved_policy(bytes, &mut wall_edits).map_err(unusable)?;
+            }
+            let policy = self.policy.lock().clone();
+            let after = policy.edited_source(&decide(&policy)?);
+            let new = self.parse_policy(after.as_bytes()).map_err(Refusal::invalid)?;
+            if Folder::write_source(&mut file, after.as_bytes())? == Replacement::ChangedMeanwhile {
+                continue;
+            }
+            let before = wall_edits.take().map_or_else(|| policy.source().to_owned(), |edits| edits.before);
+            *wall_edits = Some(WallEdits { before, after });
+            self.adopt_policy(new)?;
+            self.set_problem(Subject::Policy, None);
+            return Ok(());
         }
-        let policy = self.policy.lock().clone();
-        let edited = policy.edited_source(&decide(&policy)?);
-        let new = self.parse_policy(edited.as_bytes()).map_err(Refusal::invalid)?;
-        Folder::write_source(&self.folder.policy(), edited.as_bytes())?;
-        self.adopt_policy(new)?;
-        self.set_problem(Subject::Policy, None);
-        Ok(())
+        Err(Refusal::changed_meanwhile())
     }
 
     /// Lets the overrides of each member whose ID has changed name the new one, because somebody else may get the old one.
@@ -64,7 +94,7 @@ impl Room {
     }
 
     /// Reads the policy's file and puts it in force. A class that has never had a policy needs no file.
-    fn adopt_policy_file(&self) -> Result<(), Text> {
+    fn adopt_policy_file(&self, wall_edits: &mut Option<WallEdits>) -> Result<(), Text> {
         let path = self.folder.policy();
         let bytes = match fs::read(&path) {
             Ok(bytes) => bytes,
@@ -79,7 +109,22 @@ impl Room {
                 ));
             }
         };
-        let policy = self.parse_policy(&bytes)?;
+        self.adopt_saved_policy(&bytes, wall_edits)
+    }
+
+    /// Puts the content of the policy's file in force. If it undoes a change of the wall, the wall's version is kept.
+    fn adopt_saved_policy(&self, bytes: &[u8], wall_edits: &mut Option<WallEdits>) -> Result<(), Text> {
+        let policy = self.parse_policy(bytes)?;
+        if let Some(edits) = wall_edits.as_ref().filter(|edits| edits.is_undone_by(policy.source())) {
+            let copy = self.folder.keep_policy(&edits.after).map_err(|error| Text::of_io_error(&error))?;
+            let warning = text!(
+                "the policy was saved without a change that was made on the wall; the wall's version is kept as {copy}",
+                copy = copy.display()
+            );
+            self.host.warn(warning.clone());
+            self.record(Change::new(&Author::File, warning));
+        }
+        wall_edits.take_if(|edits| edits.after != policy.source());
         let is_new = self.adopt_policy(policy).map_err(|error| Text::of_io_error(&error))?;
         if is_new {
             self.record(Change::new(&Author::File, text!("changed the policy")));
@@ -92,7 +137,7 @@ impl Room {
         let kept = self.folder.good_policy();
         let is_new = fs::read(&kept).ok().as_deref() != Some(policy.source().as_bytes());
         if is_new {
-            write_synced(&kept, policy.source().as_bytes())?;
+            replace(&kept, policy.source(), Access::Private)?;
         }
         *self.policy.lock() = Arc::new(policy);
         Ok(is_new)
@@ -107,5 +152,24 @@ impl Room {
         let mut roster = Roster::default();
         enrolled(self.folder.path(), &mut roster).map_err(|error| Text::of_io_error(&error))?;
         Policy::parse_leniently(&shown_path(&self.folder.policy()), bytes, &labs, &roster)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(saved: &str, expected: bool) {
+        let edits = WallEdits { before: "a\nremoved\n".to_owned(), after: "a\nadded\n".to_owned() };
+        assert_eq!(edits.is_undone_by(saved), expected);
+    }
+
+    #[test]
+    fn only_an_editor_without_the_walls_change_undoes_it() {
+        check("a\nadded\n", false);
+        check("b\r\nadded\r\nc\r\n", false);
+        check("b\n", true);
+        check("a\nadded\nremoved\n", true);
     }
 }

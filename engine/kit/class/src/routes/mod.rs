@@ -87,7 +87,10 @@ async fn respond(
         (&Method::OPTIONS, _) if is_cross_origin => StatusCode::NO_CONTENT.into_response(),
         (&Method::GET, "identity") => json(&Identity { class: room.settings().id.clone() }),
         _ => {
-            answer_with_token(room, request, chunks).await.unwrap_or_else(|refusal| refuse(refusal, language))
+            let answered = answer_with_token(Arc::clone(&room), request, chunks).await;
+            answered
+                .inspect_err(|refusal| room.report_refusal(refusal))
+                .unwrap_or_else(|refusal| refuse(refusal, language))
         }
     };
     private(if is_cross_origin { for_any_origin(response) } else { response })

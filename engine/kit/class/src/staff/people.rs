@@ -280,7 +280,7 @@ impl Staff<'_> {
             let before = folder.members()?.all;
             return Ok(effect(&before, &follow_roster(before.clone(), &roster).members));
         }
-        Folder::write_source(&roster_file(folder.path(), index), bytes)?;
+        folder.replace_roster(index, bytes)?;
         self.room.record(self.change(text!("replaced the roster")));
         self.room.follow(&roster, &self.author)
     }

@@ -30,7 +30,7 @@ use labkit_roster::Roster;
 use labkit_text::{Language, Text};
 
 pub use crate::gradebook::MARKS;
-pub use crate::stored::{lock, read_json, write_synced};
+pub use crate::stored::{lock, read_json};
 pub use downloads::enrolled;
 pub use enrollment::{Enrolled, Field, follow_roster};
 pub use exams::{ExamSchedule, Sitting, Window};

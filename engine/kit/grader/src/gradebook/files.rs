@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use jiff::Timestamp;
+use labkit_files::{FileChange, Replacement};
 use labkit_reports::copies::Finding;
 use labkit_reports::report::GradedSubmission;
 use labkit_reports::report::csv::{id_cell, line};
@@ -13,13 +14,14 @@ use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 
-use super::exports::{Export, PLATFORMS};
+use super::exports::Export;
 use super::{
-    AnswerSheet, Change, Grade, Gradebook, GradedLab, LabVersion, LoweredGrade, Marks, Review, Row, Status,
+    Change, Grade, Gradebook, GradedLab, LabVersion, LoweredGrade, Marks, Review, Row, SheetFile, Status,
     WrittenMark, versions,
 };
+use crate::output::{Output, names_of_imports};
+use crate::results::entries;
 use crate::rules::{KnownLab, Rules};
-use crate::stored::write_together;
 
 const JSON_FILE: &str = "gradebook.json";
 /// The cell of an excused student, as Canvas spells it.
@@ -40,11 +42,21 @@ pub struct StoredGradebook {
     to_review: Vec<Review>,
 }
 
+/// Where a gradebook is written.
+#[derive(Clone, Copy)]
+pub(crate) struct Destination<'a> {
+    pub folder: &'a Path,
+    pub output: &'a Output,
+    pub sheet: &'a SheetFile,
+}
+
 /// The files of a gradebook that the instructor needs.
 #[derive(Debug)]
 pub struct WrittenFiles {
     pub gradebook: PathBuf,
     pub answer_sheet: Option<PathBuf>,
+    /// Whether the sheet stays as it is, because it was saved after the run had read it.
+    pub is_sheet_newer: bool,
     /// Each with whether it differs from that of the previous run.
     pub imports: Vec<(PathBuf, bool)>,
     /// Names the imports that replace whatever the platform has.
@@ -151,14 +163,15 @@ impl StoredGradebook {
 
 impl Gradebook {
     /// Writes the gradebook, the feedback and the files for the learning platforms: all of them, or none.
-    pub fn write(
+    pub(crate) fn write(
         &self,
-        out: &Path,
+        destination: Destination<'_>,
         roster: &Roster,
         rules: &Rules,
         changes: &[Change],
         language: Language,
     ) -> io::Result<WrittenFiles> {
+        let Destination { folder: out, output, sheet } = destination;
         let (pages, zips) = self.feedback(language);
         let (alternatives, exports): (Vec<_>, Vec<_>) =
             self.exports(roster, rules, language).into_iter().partition(|export| export.is_alternative);
@@ -166,57 +179,57 @@ impl Gradebook {
         let file = |export: Export| (out.join("import").join(export.name), export.text.into_bytes());
         let zips = zips.into_iter().map(|(name, content)| (out.join(name), content));
         let mut files: Vec<_> = exports.into_iter().map(file).chain(zips).collect();
-        // The files to import come first, so that they can be reported below.
-        let import_count = files.len();
+        let imports: Vec<PathBuf> = files.iter().map(|(path, _)| path.clone()).collect();
         let gradebook = out.join("gradebook.csv");
-        files.extend(alternatives.into_iter().map(file));
-        let sheet =
-            self.answer_sheet(language).map(|sheet| (out.join(AnswerSheet::FILE), sheet.into_bytes()));
-        let answer_sheet = sheet.as_ref().map(|(path, _)| path.clone());
-        files.extend(pages.into_iter().chain(sheet));
+        files.extend(alternatives.into_iter().map(file).chain(pages));
         files.push((gradebook.clone(), format!("\u{feff}{}", self.table(id_cell, language)).into_bytes()));
         // Replaced last, so that a run that is killed here reports the same changes again.
         files.push((StoredGradebook::path(out), self.to_json(rules, changes, language).into_bytes()));
-        let has_changed = write_together(&files)?;
-        self.remove_stale_files(out, roster, &files.iter().map(|(path, _)| path).collect())?;
-        let imports = files.into_iter().map(|(path, _)| path).zip(has_changed).take(import_count).collect();
-        Ok(WrittenFiles { gradebook, answer_sheet, imports, warning })
-    }
 
-    /// Removes the files of an earlier run that this one has not written, because they would bring old grades back.
-    fn remove_stale_files(
-        &self,
-        out: &Path,
-        roster: &Roster,
-        current: &BTreeSet<&PathBuf>,
-    ) -> io::Result<()> {
-        let worksheets =
-            roster.worksheets.iter().map(|worksheet| out.join("import").join(&worksheet.file_name));
-        for path in self.possible_files(out).chain(worksheets) {
-            if !current.contains(&path) && path.exists() {
-                fs::remove_file(path)?;
+        // Remove the files of an earlier run that this one does not write, because they would bring old grades back.
+        let current: BTreeSet<&PathBuf> = files.iter().map(|(path, _)| path).collect();
+        let stale = self.possible_files(out, roster).into_iter().filter(|path| !current.contains(path));
+        let mut file_changes: Vec<FileChange> = stale.map(|path| (path, None)).collect();
+        file_changes.extend(files.into_iter().map(|(path, content)| (path, Some(content))));
+
+        let new_sheet = self.answer_sheet(language);
+        let mut is_sheet_newer = false;
+        let changed = output.write_together(self.by_folder(out, file_changes), || {
+            if let Some(content) = &new_sheet {
+                is_sheet_newer = sheet.replace(content, &self.rows, output)? == Replacement::ChangedMeanwhile;
             }
-        }
-        Ok(())
+            Ok(())
+        })?;
+        let imports = imports.into_iter().map(|path| (path.clone(), changed.contains(&path))).collect();
+        let answer_sheet = new_sheet.map(|_| sheet.file.path().to_owned());
+        Ok(WrittenFiles { gradebook, answer_sheet, is_sheet_newer, imports, warning })
     }
 
     /// Returns the tables and the feedback that any run for these labs may have written.
-    fn possible_files(&self, out: &Path) -> impl Iterator<Item = PathBuf> {
-        let mut paths = Vec::new();
-        for (_, platform) in PLATFORMS {
-            for lab in self.labs.iter().map(|lab| &lab.class.lab) {
-                paths.push(out.join(format!("import/{platform}-{lab}.csv")));
-                paths.push(out.join(format!("feedback/{platform}-{lab}.zip")));
-            }
-            paths.push(out.join(format!("import/{platform}.csv")));
-        }
+    fn possible_files(&self, out: &Path, roster: &Roster) -> BTreeSet<PathBuf> {
+        let labs: Vec<&str> = self.labs.iter().map(|lab| lab.class.lab.as_str()).collect();
+        let mut paths: BTreeSet<PathBuf> =
+            names_of_imports(&labs, roster).iter().map(|name| out.join(name)).collect();
         for folder in self.labs.iter().filter_map(|lab| lab.folder.as_ref()) {
-            // A lab without feedback has no such folder.
-            let Ok(entries) = fs::read_dir(folder.join("feedback")) else { continue };
-            let pages = entries.flatten().map(|entry| entry.path());
+            let pages = entries(&folder.join("feedback"));
             paths.extend(pages.filter(|path| path.extension().is_some_and(|ending| ending == "html")));
         }
-        paths.into_iter()
+        paths
+    }
+
+    /// Gives each lab's folder the changes of its pages, and `out`, which comes last, all others. Every run has the same order,
+    /// so two runs never wait for each other's folders.
+    fn by_folder(&self, out: &Path, changes: Vec<FileChange>) -> Vec<(PathBuf, Vec<FileChange>)> {
+        let lab_folders =
+            self.labs.iter().filter_map(|lab| lab.folder.clone()).filter(|folder| folder != out);
+        let mut of_labs: BTreeMap<PathBuf, Vec<FileChange>> =
+            lab_folders.map(|folder| (folder, Vec::new())).collect();
+        let mut others = Vec::new();
+        for change in changes {
+            let above = change.0.parent().and_then(Path::parent);
+            above.and_then(|folder| of_labs.get_mut(folder)).unwrap_or(&mut others).push(change);
+        }
+        of_labs.into_iter().chain([(out.to_owned(), others)]).collect()
     }
 
     pub fn to_json(&self, rules: &Rules, changes: &[Change], language: Language) -> String {

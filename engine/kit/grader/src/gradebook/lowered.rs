@@ -1,14 +1,14 @@
 //! Lists the grades that are lower than with another release. A grade that the instructor has set is not listed.
 
+use std::io;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 use labkit_reports::report::csv::{id_cell, line};
 use labkit_reports::report::{EarlierPoints, GradedSubmission, Outcome};
 use labkit_text::{Language, Text, text};
 
 use super::{Grade, Gradebook, GradedLab, Status};
-use crate::stored::write_together;
+use crate::output::Output;
 
 const FILE: &str = "lowered-grades.csv";
 const COLUMNS: [&str; 11] = [
@@ -91,17 +91,15 @@ impl Gradebook {
     }
 
     /// Writes the list into a folder and returns its path. Removes the file if the list is empty.
-    pub fn write_lowered(&self, folder: &Path) -> io::Result<Option<PathBuf>> {
+    pub fn write_lowered(&self, output: &Output, folder: &Path) -> io::Result<Option<PathBuf>> {
         let path = folder.join(FILE);
         let rows: String = self.lowered().iter().map(LoweredGrade::to_csv).collect();
         if rows.is_empty() {
-            if path.exists() {
-                fs::remove_file(path)?;
-            }
+            output.write(folder, vec![(path, None)])?;
             return Ok(None);
         }
         let header = line(&COLUMNS.map(str::to_owned));
-        write_together(&[(path.clone(), format!("\u{feff}{header}{rows}").into_bytes())])?;
+        output.write(folder, vec![(path.clone(), Some(format!("\u{feff}{header}{rows}").into_bytes()))])?;
         Ok(Some(path))
     }
 }

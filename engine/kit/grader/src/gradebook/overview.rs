@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
+use labkit_files::{Access, replace};
 use labkit_reports::groups::{CheckGroups, DifferenceGroup};
 use labkit_reports::report::{ClassReport, GradedSubmission};
 use labkit_text::{Language, Text, text};
@@ -12,9 +13,8 @@ use serde::{Deserialize, Serialize};
 use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Remedy, Row, Status};
 use crate::result_paths::report_in_course;
 use crate::stored::read_json;
-use crate::stored::write_together;
 
-const FILE: &str = ".overview.json";
+pub(crate) const OVERVIEW: &str = ".overview.json";
 
 /// The grades of a class and what needs the instructor's attention, as the class server shows them.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -86,7 +86,7 @@ impl Gradebook {
             answers: self.labs.iter().enumerate().flat_map(|(index, lab)| self.answers(index, lab)).collect(),
             warnings: [warnings, &self.warnings].concat(),
         };
-        write_together(&[(out.join(FILE), serde_json::to_vec(&overview)?)]).map(drop)
+        replace(&out.join(OVERVIEW), serde_json::to_vec(&overview)?, Access::Private)
     }
 
     /// Lists what the instructor should review, starting with what affects a grade.
@@ -143,7 +143,7 @@ fn copies(lab: &GradedLab) -> impl Iterator<Item = Concern> {
 impl Overview {
     /// Reads the overview in the folder of a gradebook. It is empty before the first run.
     pub fn read(out: &Path) -> io::Result<Overview> {
-        Ok(read_json(&out.join(FILE))?.unwrap_or_default())
+        Ok(read_json(&out.join(OVERVIEW))?.unwrap_or_default())
     }
 
     /// Explains the grade in the lab with this index. `out` is the folder of the gradebook.

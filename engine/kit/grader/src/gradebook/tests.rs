@@ -101,13 +101,17 @@ fn a_submission_that_could_not_be_graded_is_no_zero() {
 #[test]
 fn only_the_import_files_of_an_earlier_run_are_removed() {
     let out = tempfile::tempdir().unwrap();
-    std::fs::create_dir(out.path().join("import")).unwrap();
-    let files = ["canvas.csv", "moodle-web.csv", "canvas-backup.csv"];
-    let files = files.map(|name| out.path().join("import").join(name));
-    files.iter().for_each(|file| std::fs::write(file, "").unwrap());
+    let folder = out.path();
+    let output = &crate::Output::new(labkit_files::Access::Private);
+    let files =
+        ["canvas.csv", "moodle-web.csv", "canvas-backup.csv"].map(|name| folder.join("import").join(name));
+    output.write(folder, vec![(files[0].clone(), Some("labkit's".into()))]).unwrap();
+    files[1..].iter().for_each(|file| std::fs::write(file, "mine").unwrap());
+    let file = labkit_files::EditableFile::read(&folder.join(AnswerSheet::FILE)).unwrap();
+    let destination = Destination { folder, output, sheet: &SheetFile { file, saved: Default::default() } };
     let gradebook = gradebook("", Outcome::Graded, Source::default());
-    gradebook.write(out.path(), &roster(), &Rules::default(), &[], Language::En).unwrap();
-    assert_eq!(files.map(|file| file.exists()), [false, false, true]);
+    gradebook.write(destination, &roster(), &Rules::default(), &[], Language::En).unwrap();
+    assert_eq!(files.map(|file| file.exists()), [false, true, true]);
 }
 
 #[test]

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
+use labkit_files::{Access, EditableFile, KeptFile, Replacement, copy_aside, replace};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_reports::report::GradedSubmission;
 use labkit_reports::report::csv::{id_cell, line};
@@ -18,7 +19,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Grade, Gradebook, GradedLab, Row, StoredGradebook};
-use crate::stored::{lock, read_json, write_synced};
+use crate::output::Output;
+use crate::stored::{lock, read_json};
 
 /// The sheet in the folder of a class.
 pub const MARKS: &str = "marks.json";
@@ -32,6 +34,21 @@ const BYTE_ORDER_MARK: char = '\u{feff}';
 /// The points and comments that the instructor has entered, by key.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct AnswerSheet(BTreeMap<String, Marking>);
+
+/// The content of a sheet that a spreadsheet has saved.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct SavedSheet {
+    pub marks: AnswerSheet,
+    /// Whether it has cells outside the columns that labkit writes.
+    pub has_own_columns: bool,
+}
+
+/// The sheet in an output folder, as a run has read it last.
+#[derive(Debug, Clone)]
+pub(crate) struct SheetFile {
+    pub file: EditableFile,
+    pub saved: SavedSheet,
+}
 
 /// The points and the comment for one answer.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -78,6 +95,8 @@ struct Columns {
     key: usize,
     points: usize,
     comment: usize,
+    /// All columns that labkit writes.
+    written: Vec<usize>,
 }
 
 impl Columns {
@@ -91,7 +110,12 @@ impl Columns {
 
     fn of_header(row: &Record) -> Option<Columns> {
         let column = |name: &str| row.cells.iter().position(|cell| cell.eq_ignore_ascii_case(name));
-        Some(Columns { key: column("key")?, points: column("points")?, comment: column("comment")? })
+        Some(Columns {
+            key: column("key")?,
+            points: column("points")?,
+            comment: column("comment")?,
+            written: HEADER.into_iter().filter_map(column).collect(),
+        })
     }
 }
 
@@ -99,7 +123,7 @@ impl AnswerSheet {
     pub const FILE: &str = "written-answers.csv";
 
     /// Reads the sheet as any spreadsheet saves it.
-    pub fn read(file: &str, bytes: &[u8]) -> Result<AnswerSheet, Vec<Diagnostic>> {
+    pub(crate) fn read(file: &str, bytes: &[u8]) -> Result<SavedSheet, Vec<Diagnostic>> {
         let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
         let found = SEPARATORS.into_iter().find_map(|separator| Columns::find(table.records(separator)));
         let Some((columns, rows)) = found else {
@@ -129,7 +153,10 @@ impl AnswerSheet {
                 Marking { points, comment: without_apostrophe(comment).to_owned() },
             );
         }
-        if problems.is_empty() { Ok(sheet) } else { Err(problems) }
+        let mut cells = rows.iter().flat_map(|row| row.cells.iter().enumerate());
+        let has_own_columns =
+            cells.any(|(index, cell)| !cell.is_empty() && !columns.written.contains(&index));
+        if problems.is_empty() { Ok(SavedSheet { marks: sheet, has_own_columns }) } else { Err(problems) }
     }
 
     pub fn of_class(class: &Path) -> io::Result<AnswerSheet> {
@@ -143,7 +170,7 @@ impl AnswerSheet {
         let mut sheet = before.clone();
         let result = change(&mut sheet);
         if sheet != before {
-            write_synced(&class.join(MARKS), &serde_json::to_vec_pretty(&sheet)?)?;
+            replace(&class.join(MARKS), serde_json::to_vec_pretty(&sheet)?, Access::Private)?;
         }
         Ok(result)
     }
@@ -154,6 +181,27 @@ impl AnswerSheet {
 
     pub fn set(&mut self, key: &str, marking: Marking) {
         self.0.insert(key.to_owned(), marking);
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Sets the marks that another sheet has, and returns their number.
+    pub(crate) fn set_all(&mut self, other: &AnswerSheet) -> usize {
+        self.0.extend(other.0.clone());
+        other.0.len()
+    }
+
+    /// Returns the rows that differ from those of an earlier version of the sheet.
+    pub(crate) fn edits_since(&self, earlier: &AnswerSheet) -> AnswerSheet {
+        let mut edits = self.clone();
+        edits.0.retain(|key, marking| earlier.get(key) != *marking);
+        edits
+    }
+
+    pub(crate) fn remove_empty_rows(&mut self) {
+        self.0.retain(|_, marking| *marking != Marking::default());
     }
 
     /// Adds what was entered into a spreadsheet since the run that wrote it, and the marks that only that run knows. Returns
@@ -230,6 +278,32 @@ impl AnswerSheet {
             self.0.iter().filter(|(key, marking)| marking.points.is_some() && !used.contains(key)).count();
         let file = AnswerSheet::FILE;
         (count > 0).then(|| text!("{file}: the points in some rows ({count}) no longer count, because the answer was replaced or the key was edited"))
+    }
+}
+
+impl SheetFile {
+    /// Replaces the sheet, unless it was saved since it was read. If it has anything that the new one and the gradebook's
+    /// `rows` lack, a copy is kept.
+    pub(super) fn replace(&self, content: &str, rows: &[Row], output: &Output) -> io::Result<Replacement> {
+        let mut file = self.file.clone();
+        if file.has_changed()? {
+            return Ok(Replacement::ChangedMeanwhile);
+        }
+        if file.content() == Some(content.as_bytes()) {
+            return Ok(Replacement::Done);
+        }
+        let marks = rows.iter().flat_map(|row| &row.grades).flat_map(Grade::all_marks);
+        let keys: BTreeSet<&String> = marks.map(|mark| &mark.key).collect();
+        let mut saved = self.saved.marks.0.iter();
+        let has_other_marks =
+            saved.any(|(key, marking)| *marking != Marking::default() && !keys.contains(key));
+        if let Some(old) = file.content()
+            && (self.saved.has_own_columns || has_other_marks)
+        {
+            let copy = copy_aside(file.path(), old, "edited")?;
+            output.note_kept(KeptFile { path: file.path().to_owned(), copy });
+        }
+        file.replace(content, Access::Private)
     }
 }
 

@@ -26,7 +26,7 @@ use labkit_work::Release;
 use serde::Serialize;
 
 use crate::gradebook::{Change, Gradebook, Review};
-use crate::stored::write_together;
+use crate::output::Output;
 use groups::ChangeView;
 use player::Player;
 use statistics::{LabView, OverviewView};
@@ -97,13 +97,17 @@ impl Gradebook {
     /// Writes the report into a folder and returns its path. `course` is its title if there are several labs.
     pub fn write_report(
         &self,
+        output: &Output,
         folder: &Path,
         course: &Text,
         changes: &[Change],
         language: Language,
     ) -> io::Result<PathBuf> {
         let path = folder.join("report.html");
-        write_together(&[(path.clone(), self.to_html(course, changes, language).into_bytes())])?;
+        output.write(
+            folder,
+            vec![(path.clone(), Some(self.to_html(course, changes, language).into_bytes()))],
+        )?;
         Ok(path)
     }
 

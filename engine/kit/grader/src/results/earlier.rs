@@ -254,11 +254,7 @@ impl Results {
     fn remove_reports(&self, student: &str) -> io::Result<()> {
         self.remove_waiting(student)?;
         let paths = ["json", "md", "results.json"].map(|ending| self.report_path(student, ending));
-        paths
-            .into_iter()
-            .chain([self.kept_path(student)])
-            .filter(|path| path.exists())
-            .try_for_each(fs::remove_file)
+        self.write_all(paths.into_iter().chain([self.kept_path(student)]).map(|path| (path, None)).collect())
     }
 }
 

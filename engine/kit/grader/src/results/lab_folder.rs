@@ -3,9 +3,10 @@
 //! results.
 
 use std::fs;
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 
+use labkit_files::{Access, create};
 use serde::Deserialize;
 
 use crate::result_paths::folder_name;
@@ -28,31 +29,41 @@ impl ResultsFolder {
     /// Finds or creates the lab's folder. In a course's folder, every new lab gets a subfolder.
     pub fn find(out: &Path, lab: &str, is_of_course: bool) -> io::Result<ResultsFolder> {
         fs::create_dir_all(out)?;
+        let used = ResultsFolder::without_claim(out, lab, is_of_course);
+        Ok(used.unwrap_or_else(|| ResultsFolder::claim(out, &out.join(folder_name(lab)), lab)))
+    }
+
+    /// Returns the folder that [`ResultsFolder::find`] would choose now. It changes nothing.
+    pub fn expected(out: &Path, lab: &str, is_of_course: bool) -> PathBuf {
+        let used = ResultsFolder::without_claim(out, lab, is_of_course);
+        used.map_or_else(|| out.to_owned(), |used| used.folder.clone())
+    }
+
+    /// Returns `None` if the lab has no folder yet, and no other lab uses `out`.
+    fn without_claim(out: &Path, lab: &str, is_of_course: bool) -> Option<ResultsFolder> {
         let subfolder = out.join(folder_name(lab));
         match lab_of(out) {
-            Some(owner) if owner == lab => Ok(ResultsFolder::at(out, None)),
-            _ if is_of_course => Ok(ResultsFolder::at(&subfolder, None)),
-            Some(owner) => Ok(ResultsFolder::at(&subfolder, Some(owner))),
-            None if lab_of(&subfolder).as_deref() == Some(lab) => Ok(ResultsFolder::at(&subfolder, None)),
-            None => ResultsFolder::claim(out, &subfolder, lab),
+            Some(owner) if owner == lab => Some(ResultsFolder::at(out, None)),
+            _ if is_of_course => Some(ResultsFolder::at(&subfolder, None)),
+            Some(owner) => Some(ResultsFolder::at(&subfolder, Some(owner))),
+            None if lab_of(&subfolder).as_deref() == Some(lab) => Some(ResultsFolder::at(&subfolder, None)),
+            None => None,
         }
     }
 
     /// Claims the unused folder `out` for a lab. Another process may be grading another lab into it. Only one of them can
     /// create the claim file, and the other uses its subfolder.
-    fn claim(out: &Path, subfolder: &Path, lab: &str) -> io::Result<ResultsFolder> {
+    fn claim(out: &Path, subfolder: &Path, lab: &str) -> ResultsFolder {
         let path = out.join(CLAIM);
-        let mut file = tempfile::NamedTempFile::new_in(out)?;
-        file.write_all(lab.as_bytes())?;
-        Ok(match file.persist_noclobber(&path) {
-            Ok(_) => ResultsFolder { folder: out.to_owned(), other_lab: None, claim: Some(path) },
-            Err(failure) if failure.error.kind() == io::ErrorKind::AlreadyExists => match lab_of(out) {
+        match create(&path, lab, Access::Usual) {
+            Ok(()) => ResultsFolder { folder: out.to_owned(), other_lab: None, claim: Some(path) },
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => match lab_of(out) {
                 Some(owner) if owner != lab => ResultsFolder::at(subfolder, Some(owner)),
                 _ => ResultsFolder::at(out, None),
             },
-            // The file system may not support this operation. The reports will show which lab uses the folder.
+            // The reports will show which lab uses the folder, or why they cannot be written.
             Err(_) => ResultsFolder::at(out, None),
-        })
+        }
     }
 
     fn at(folder: &Path, other_lab: Option<String>) -> ResultsFolder {
@@ -69,9 +80,13 @@ impl Drop for ResultsFolder {
     }
 }
 
-/// Returns the lab whose results a folder contains. Reads it from the summary, else from the first report, else from
-/// the claim file.
+/// Returns the lab whose results a folder contains, or that has claimed it.
 fn lab_of(folder: &Path) -> Option<String> {
+    lab_of_results(folder).or_else(|| fs::read_to_string(folder.join(CLAIM)).ok())
+}
+
+/// Reads the lab of a folder from the summary, else from the first report.
+pub(crate) fn lab_of_results(folder: &Path) -> Option<String> {
     #[derive(Deserialize)]
     struct Named {
         lab: String,
@@ -89,8 +104,7 @@ fn lab_of(folder: &Path) -> Option<String> {
         reports.sort();
         reports.iter().find_map(|path| read_if_valid(path)).map(|StoredReport { made_with }| made_with.lab)
     };
-    let of_claim = || fs::read_to_string(folder.join(CLAIM)).ok();
-    of_summary().or_else(of_reports).or_else(of_claim)
+    of_summary().or_else(of_reports)
 }
 
 #[cfg(test)]

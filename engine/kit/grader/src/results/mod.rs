@@ -22,6 +22,7 @@ use std::{fs, io};
 
 use labkit_course::LabFolder;
 use labkit_course::variants::starting_seed;
+use labkit_files::FileChange;
 use labkit_reports::report::{ClassReport, GradedSubmission, Report, Source, Visibility};
 use labkit_sim::seed::fnv1a;
 use labkit_submission_files::kept::Kept;
@@ -32,25 +33,35 @@ use serde_json::Value;
 
 use crate::acceptance;
 use crate::class::{StudentSubmission, add_class_ids};
+use crate::output::Output;
 use crate::result_paths::file_name;
 use crate::rules::Rules;
-use crate::stored::{prepare, read_if_valid};
+use crate::stored::read_if_valid;
 use crate::terms::Terms;
 use crate::variants::Claim;
 use content::LargeFiles;
 use earlier::NameInDownload;
-use lab_folder::ResultsFolder;
 
+pub(crate) use lab_folder::{ResultsFolder, lab_of_results};
 pub use located::LocatedSubmission;
+pub(crate) use upgrade::entries;
 pub use upgrade::stamped_files;
 
 /// The folder with the packed picture of each run, beside `reports/`. No lab can have this name.
 const PICTURES: &str = ".pictures";
 /// The folder with a copy of each submission.
 const SUBMISSIONS: &str = ".submissions";
-/// The permissions of a file that other users may read.
-const SHARED_MODE: u32 = 0o644;
-const PRIVATE_MODE: u32 = 0o600;
+
+/// All hidden files and folders that the results of a lab can have.
+pub(crate) const HIDDEN_RESULTS: [&str; 7] = [
+    PICTURES,
+    SUBMISSIONS,
+    acceptance::ACCEPTED,
+    earlier::MEMBER_KEYS,
+    upgrade::REPLACED,
+    uploads::UPLOADS,
+    waiting::WAITING,
+];
 
 /// Options that affect the grades, and the format of the reports.
 #[derive(Debug, Clone, Copy)]
@@ -68,14 +79,13 @@ pub struct ResultsOptions {
     pub build_digest: Option<u64>,
     /// Whether the folder has a gradebook, so that each lab gets a subfolder.
     pub is_of_course: bool,
-    /// Whether other users may read the reports. A pod runs as a user that the instructor is not.
-    pub is_shared: bool,
 }
 
 /// The output folder of one lab.
 #[derive(Debug)]
 pub struct Results {
     lab_folder: ResultsFolder,
+    output: Output,
     options: ResultsOptions,
     made_with: MadeWith,
     /// Digests of the submissions before grading, by path.
@@ -173,6 +183,7 @@ pub enum EarlierGrade {
 impl Results {
     /// Finds or creates the folder of a lab.
     pub fn open(
+        output: &Output,
         out: &Path,
         lab: &LabFolder,
         submissions: &mut [StudentSubmission],
@@ -195,7 +206,7 @@ impl Results {
         let paths =
             submissions.iter().map(|submitted| (submitted.folder.as_path(), submitted.beside.as_slice()));
         let digests = content::digests(paths, large_files);
-        let results = Results { lab_folder, options, made_with, digests };
+        let results = Results { lab_folder, output: output.clone(), options, made_with, digests };
         results.separate_namesakes(submissions);
         // A run may have only a few late submissions. Their classmates are in the summary of the earlier runs.
         let earlier = results.earlier_summary().map(|summary| summary.submissions).unwrap_or_default();
@@ -276,20 +287,17 @@ impl Results {
         }
         let student = &graded.student;
         self.write_gradescope(graded)?;
-        self.replace(&picture_path(self.folder(), student), reports.picture.map(str::as_bytes))?;
-        let kept_path = std::path::absolute(self.kept_path(student))?;
-        if submitted.folder != kept_path {
-            self.replace(&kept_path, zip.as_deref())?;
+        let mut changes = vec![(picture_path(self.folder(), student), reports.picture.map(Vec::from))];
+        let kept_path = self.kept_path(student);
+        if submitted.folder != std::path::absolute(&kept_path)? {
+            changes.push((kept_path, zip));
         }
-        self.write(
-            &self.report_path(student, "md"),
-            graded.to_markdown(reports.report, self.options.language),
-        )?;
+        let markdown = graded.to_markdown(reports.report, self.options.language);
+        changes.push((self.report_path(student, "md"), Some(markdown.into_bytes())));
         // Written last, because `--resume` takes this file as proof that all reports exist.
-        self.write(
-            &self.report_path(student, "json"),
-            self.report_json(submitted, graded, reports, timed_digest),
-        )?;
+        let json = self.report_json(submitted, graded, reports, timed_digest);
+        changes.push((self.report_path(student, "json"), Some(json.into_bytes())));
+        self.write_all(changes)?;
         self.remove_waiting(student)
     }
 
@@ -379,11 +387,13 @@ impl Results {
 
     /// Writes the summary of the class.
     pub fn summarize(&self, class: &ClassReport) -> io::Result<()> {
-        let folder = self.folder();
-        self.write(&folder.join("summary.csv"), class.to_spreadsheet())?;
-        self.write(&folder.join("summary.json"), class.to_json())?;
-        self.write(&folder.join("summary.md"), class.to_markdown(self.options.language))?;
-        self.write(&folder.join("junit.xml"), class.to_junit())?;
+        let files = [
+            ("summary.csv", class.to_spreadsheet()),
+            ("summary.json", class.to_json()),
+            ("summary.md", class.to_markdown(self.options.language)),
+            ("junit.xml", class.to_junit()),
+        ];
+        self.write_all(files.map(|(name, text)| (self.folder().join(name), Some(text.into_bytes()))).into())?;
         if let Some(visibility) = self.options.gradescope {
             let results = class.gradescope_by_student(self.options.language, visibility);
             for student in &class.not_reached {
@@ -395,13 +405,7 @@ impl Results {
 
     /// Replaces or removes a file in a folder that may not exist yet.
     fn replace(&self, path: &Path, content: Option<&[u8]>) -> io::Result<()> {
-        match content {
-            Some(content) => {
-                fs::create_dir_all(path.parent().unwrap_or(path)).and_then(|()| self.write(path, content))
-            }
-            None if path.exists() => fs::remove_file(path),
-            None => Ok(()),
-        }
+        self.write_all(vec![(path.to_owned(), content.map(Vec::from))])
     }
 
     fn kept_path(&self, student: &str) -> PathBuf {
@@ -423,8 +427,11 @@ impl Results {
     }
 
     fn write(&self, path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
-        let mode = if self.options.is_shared { SHARED_MODE } else { PRIVATE_MODE };
-        Ok(prepare(path, content.as_ref(), mode)?.persist(path)?)
+        self.replace(path, Some(content.as_ref()))
+    }
+
+    fn write_all(&self, changes: Vec<FileChange>) -> io::Result<()> {
+        self.output.write(self.folder(), changes)
     }
 }
 

@@ -13,7 +13,7 @@ use crate::class::StudentSubmission;
 use crate::gradebook::StoredGradebook;
 
 /// The folder for grades that a submission without a grade has replaced, beside `reports/`.
-const REPLACED: &str = ".replaced";
+pub(super) const REPLACED: &str = ".replaced";
 
 /// Returns the student's best points with another release, if the grade that replaces `stored` is lower.
 ///
@@ -115,7 +115,7 @@ pub fn stamped_files(out: &Path) -> Vec<PathBuf> {
 }
 
 /// Lists a folder. A path that is a file, is missing or cannot be read has no entries.
-fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+pub(crate) fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 

@@ -16,7 +16,7 @@ use crate::stored::{read_if_valid, read_json};
 use crate::terms::Terms;
 
 /// The folder beside `reports/`.
-const UPLOADS: &str = ".uploads";
+pub(super) const UPLOADS: &str = ".uploads";
 
 impl Results {
     /// Adds the student's separate file, if there is one, to work from the folder of a class.

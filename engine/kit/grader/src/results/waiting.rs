@@ -12,7 +12,7 @@ use crate::result_paths::file_name;
 use crate::stored::read_if_valid;
 
 /// The folder beside `reports/`.
-const WAITING: &str = ".waiting";
+pub(super) const WAITING: &str = ".waiting";
 
 impl Results {
     /// Whether a stored grade stays, because the grader has failed, or now refuses work that it has accepted before.

@@ -9,10 +9,12 @@ use labkit_screen::Exit;
 use labkit_text::{Text, text};
 use labkit_work::Release;
 
+use super::edited::saved_too_late;
 use super::error::RunError;
 use super::inputs::Inputs;
 use super::lab::{LabRun, LabRuns, Run};
-use crate::gradebook::{Change, Gradebook, GradedLab, Status, WrittenFiles};
+use crate::gradebook::{Change, Destination, Gradebook, GradedLab, Status, WrittenFiles};
+use crate::output::tidy_list;
 
 /// The results of a whole run.
 pub struct CourseRun {
@@ -69,15 +71,24 @@ impl CourseRun {
         let folder = inputs.gradebook_folder.as_ref().or(own_folder);
         let lowered = match folder {
             Some(folder) => gradebook
-                .write_lowered(folder)
+                .write_lowered(&inputs.output, folder)
                 .map_err(|error| RunError::NotWritten(folder.to_owned(), error)),
             None => Ok(None),
         };
         let report = folder.map(|folder| {
-            let written =
-                gradebook.write_report(folder, &inputs.course_title, &changes, run.options.language);
+            let written = gradebook.write_report(
+                &inputs.output,
+                folder,
+                &inputs.course_title,
+                &changes,
+                run.options.language,
+            );
             written.map_err(|error| RunError::NotWritten(folder.to_owned(), error))
         });
+        let lab_folders = gradebook.labs.iter().filter_map(|lab| lab.folder.as_ref());
+        for folder in lab_folders.chain(&inputs.gradebook_folder) {
+            tidy_list(folder);
+        }
         Ok(CourseRun {
             gradebook,
             changes,
@@ -103,7 +114,12 @@ impl CourseRun {
         warnings.extend_from_slice(&inputs.warnings);
         warnings.extend_from_slice(&self.gradebook.warnings);
         warnings.extend(self.variants_warning(!inputs.roster.students().is_empty()));
-        warnings.extend(self.written.iter().flatten().filter_map(|files| files.warning.clone()));
+        for files in self.written.iter().flatten() {
+            if files.is_sheet_newer {
+                warnings.extend(files.answer_sheet.as_deref().map(saved_too_late));
+            }
+            warnings.extend(files.warning.clone());
+        }
         warnings
     }
 
@@ -166,7 +182,9 @@ fn write_gradebook(
     out: &Path,
 ) -> io::Result<WrittenFiles> {
     let inputs = run.inputs;
-    let files = gradebook.write(out, &inputs.roster, &inputs.rules, changes, run.options.language)?;
+    let sheet = inputs.sheet_file.as_ref().expect("a gradebook needs an output folder");
+    let destination = Destination { folder: out, output: &inputs.output, sheet };
+    let files = gradebook.write(destination, &inputs.roster, &inputs.rules, changes, run.options.language)?;
     if run.options.for_wall {
         gradebook.write_overview(out, &inputs.warnings)?;
     }

@@ -3,6 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
+use labkit_files::{Conflict, FolderError};
 use labkit_handout::HandoutError;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::shell_words::shell_quoted;
@@ -33,6 +34,8 @@ pub enum RunError {
     /// The folder of a class was given for a single lab.
     ClassForOneLab(PathBuf),
     OutAmongSubmissions(PathBuf),
+    /// Files that labkit did not write have the names of results.
+    ForeignFiles(Vec<Conflict>),
     /// The submissions for one lab cannot be listed.
     Download(PathBuf, ClassError),
     /// The folder has no submission for any lab of the course.
@@ -80,6 +83,8 @@ impl From<RunError> for Failure {
             }
             RunError::ClassForOneLab(folder) => class_for_one_lab(&folder),
             RunError::OutAmongSubmissions(out) => out_among_submissions(&out),
+            RunError::ForeignFiles(conflicts) => Failure::usage(FolderError::Conflicts(conflicts).message())
+                .next(text!("move what is in the way, or choose another folder with --out")),
             RunError::Download(path, error) => no_class(&path, error),
             RunError::NoDownloads(path) => no_downloads(&path),
             RunError::MissingInput { out, flag } => missing_input(&out, flag),

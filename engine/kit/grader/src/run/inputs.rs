@@ -6,6 +6,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{LabFolder, LoadedCourse, MemoryFiles, PolicyFile};
+use labkit_files::{Access, EditableFile};
 use labkit_handout::require_checks;
 use labkit_roster::Roster;
 use labkit_roster::table::TABLE_BYTES_MAX;
@@ -13,6 +14,7 @@ use labkit_storage::real_time;
 use labkit_submission_files::printable::readable;
 use labkit_text::{Text, text};
 
+use super::edited::read_sources;
 use super::error::RunError;
 use super::host::Host;
 use super::of_class;
@@ -21,7 +23,8 @@ use crate::class::Class;
 use crate::class_folder::{GOOD_POLICY, check_settings, is_class_folder};
 use crate::course_downloads::CourseDownloads;
 use crate::download::Download;
-use crate::gradebook::{AnswerSheet, Context, StoredGradebook};
+use crate::gradebook::{Context, SheetFile, StoredGradebook};
+use crate::output::Output;
 use crate::rules::{KnownLab, Rules};
 
 /// Everything that a run has read before it grades.
@@ -39,6 +42,11 @@ pub struct Inputs {
     pub rules: Rules,
     /// The folder of `--out`, if it has or gets a gradebook.
     pub(super) gradebook_folder: Option<PathBuf>,
+    pub(super) output: Output,
+    /// `None` without `--out`.
+    pub(super) sheet_file: Option<SheetFile>,
+    /// The rosters and the policy, as they were when the run began.
+    pub(super) sources: Vec<EditableFile>,
     pub(super) context: Context,
     /// Problems to report after the results.
     pub(super) warnings: Vec<Text>,
@@ -118,16 +126,17 @@ impl Inputs {
 
     /// Reads the rosters and what earlier runs have left in the output folder.
     fn without_submissions(options: &RunOptions, has_written_answers: bool) -> Result<Inputs, RunError> {
+        let sources = read_sources(options);
         let roster = read_rosters(&options.rosters)?;
         let previous = match &options.out {
             Some(out) => StoredGradebook::read(out)
                 .map_err(|error| RunError::Read(StoredGradebook::path(out), error))?,
             None => None,
         };
-        let sheet = match &options.out {
-            Some(out) => read_answer_sheet(out)?,
-            None => AnswerSheet::default(),
-        };
+        let sheet_file = options.out.as_deref().map(SheetFile::read).transpose()?;
+        let sheet = sheet_file.as_ref().map(|sheet| sheet.saved.marks.clone()).unwrap_or_default();
+        // A pod runs as a user that the instructor is not.
+        let access = if options.shards.is_some() { Access::Usual } else { Access::Private };
         let needs_gradebook = has_written_answers
             || options.lab.is_none()
             || !options.rosters.is_empty()
@@ -140,6 +149,9 @@ impl Inputs {
             roster,
             rules: Rules::default(),
             gradebook_folder: if needs_gradebook || previous.is_some() { options.out.clone() } else { None },
+            output: Output::new(access),
+            sheet_file,
+            sources,
             context: Context {
                 previous,
                 sheet,
@@ -237,15 +249,6 @@ fn numbered_labs(loaded: &LoadedCourse) -> Vec<(String, &LabFolder)> {
     let numbers = loaded.numbers();
     let paths = loaded.course.entries().map(|entry| &entry.lab);
     paths.filter_map(|path| Some((numbers[path].clone(), loaded.labs.get(path)?))).collect()
-}
-
-/// Reads the instructor's points for written answers from the output folder, if it has any.
-fn read_answer_sheet(out: &Path) -> Result<AnswerSheet, RunError> {
-    let path = out.join(AnswerSheet::FILE);
-    if !path.exists() {
-        return Ok(AnswerSheet::default());
-    }
-    AnswerSheet::read(&path.display().to_string(), &read_input(&path)?).map_err(RunError::Invalid)
 }
 
 pub fn read_rosters(paths: &[PathBuf]) -> Result<Roster, RunError> {

@@ -105,6 +105,7 @@ impl Run<'_> {
                 "the solution of {name} is invalid, so copies of it are not detected; run labkit lint {name}"
             ));
         }
+        self.prepare_folder()?;
         accept::store(host, options, inputs)?;
         let mut marks = inputs.context.previous.as_ref().map(StoredGradebook::marks).unwrap_or_default();
         let mut labs = Vec::new();
@@ -282,12 +283,9 @@ impl Run<'_> {
             full_reports: options.full_reports,
             real_cluster,
             build_digest: build.map(|build| fnv1a(build.line.as_bytes())),
-            is_of_course: options.lab.is_none()
-                || inputs.context.previous.is_some()
-                || !inputs.other_labs.is_empty(),
-            is_shared: options.shards.is_some(),
+            is_of_course: self.is_of_course(),
         };
-        let results = Results::open(out, lab, submissions, &inputs.rules, results_options)
+        let results = Results::open(&inputs.output, out, lab, submissions, &inputs.rules, results_options)
             .map_err(|error| RunError::Write(out.to_owned(), error))?;
         results
             .forget_reassigned_ids(&inputs.roster)

@@ -2,6 +2,7 @@
 //!
 //! - [`options`]: what to grade, and how. [`host`]: what the run needs from the program around it. [`error`]: why it ends early.
 //! - [`inputs`]: reads the labs, the downloads, the roster and the policy. [`of_class`]: the policy and the marks of a class.
+//! - [`edited`]: the inputs that are saved during a run. [`folder`]: refuses an output folder with files in the way.
 //! - [`accept`]: stores the instructor's decisions.
 //! - [`lab`]: grades each lab. [`workers`]: its pool and its sandboxes. [`summary`]: its results in a sentence.
 //! - [`clusters`]: the real clusters of a lab, and the share of each shard.
@@ -12,7 +13,9 @@
 mod accept;
 mod clusters;
 mod course;
+mod edited;
 mod error;
+mod folder;
 mod host;
 mod inputs;
 mod kubernetes;

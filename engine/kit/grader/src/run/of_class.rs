@@ -3,7 +3,7 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use labkit_storage::files::move_aside;
+use labkit_files::set_aside;
 use labkit_text::{Text, text};
 
 use super::error::RunError;
@@ -65,22 +65,30 @@ pub(super) fn share_marks(
     // A folder of an earlier release stays as it is until it is served again.
     let keeps_marks = context.class.as_ref().is_some_and(|terms| terms.keeps_marks);
     if has_new && keeps_marks {
-        let stored = AnswerSheet::change_in_class(class, take_over).and_then(|count| {
-            host.record_change(
-                class,
-                None,
-                text!("entered {count} mark in a spreadsheet" | "entered {count} marks in a spreadsheet"),
-            )
-        });
-        if let Err(error) = stored {
-            warnings.push(text!(
-                "the wall does not get the new marks: {error}",
-                error = Text::of_io_error(&error)
-            ));
-        }
+        store_marks(host, class, take_over, warnings);
     }
     context.sheet = marks;
     Ok(())
+}
+
+/// Changes the marks of a class. `enter` returns the number of those that it has entered.
+pub(super) fn store_marks(
+    host: &dyn Host,
+    class: &Path,
+    enter: impl FnOnce(&mut AnswerSheet) -> usize,
+    warnings: &mut Vec<Text>,
+) {
+    let stored = AnswerSheet::change_in_class(class, enter).and_then(|count| {
+        host.record_change(
+            class,
+            None,
+            text!("entered {count} mark in a spreadsheet" | "entered {count} marks in a spreadsheet"),
+        )
+    });
+    if let Err(error) = stored {
+        warnings
+            .push(text!("the wall does not get the new marks: {error}", error = Text::of_io_error(&error)));
+    }
 }
 
 /// Reads the marks of a class. A damaged file is set aside, but one that cannot be read is an error.
@@ -90,14 +98,9 @@ fn read_marks(class: &Path, warnings: &mut Vec<Text>) -> Result<AnswerSheet, Run
         Err(error) => error,
     };
     let path = class.join(MARKS);
-    let damaged = class.join(format!("{MARKS}.damaged"));
-    let set_aside = || {
-        move_aside(&damaged)?;
-        fs::rename(&path, &damaged)
-    };
-    if fs::read(&path).is_err() || set_aside().is_err() {
+    let Ok(Some(damaged)) = fs::read(&path).and_then(|_| set_aside(&path, "damaged")) else {
         return Err(RunError::Read(class.to_owned(), error));
-    }
+    };
     let damaged = damaged.display();
     warnings
         .push(text!("{damaged} is damaged, so the marks of the last gradebook apply; check the latest ones"));
