@@ -34,19 +34,6 @@ pub fn create_parent(path: &Path) -> io::Result<()> {
     path.parent().map_or(Ok(()), fs::create_dir_all)
 }
 
-/// Frees a path without losing the file that is there: it becomes `PATH.1`, or gets the next unused number.
-pub fn move_aside(path: &Path) -> io::Result<()> {
-    if !path.try_exists()? {
-        return Ok(());
-    }
-    let numbered = |number: u32| path.with_added_extension(number.to_string());
-    let mut number = 1;
-    while numbered(number).try_exists()? {
-        number += 1;
-    }
-    fs::rename(path, numbered(number))
-}
-
 /// Returns the path of this program.
 pub fn executable() -> Result<PathBuf, Failure> {
     std::env::current_exe()
@@ -118,20 +105,6 @@ pub fn make_private(path: &Path) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn files_that_are_moved_aside_are_numbered_in_order() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("a.json");
-        move_aside(&path).unwrap();
-        for content in ["first", "second"] {
-            fs::write(&path, content).unwrap();
-            move_aside(&path).unwrap();
-        }
-        let read = |name| fs::read_to_string(folder.path().join(name)).unwrap();
-        assert_eq!([read("a.json.1"), read("a.json.2")], ["first", "second"]);
-        assert!(!path.exists());
-    }
 
     #[test]
     fn file_errors_are_translated_and_have_a_next_step() {
