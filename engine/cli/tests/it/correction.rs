@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::home::Home;
 
-fn write_lab(home: &Home, sizes: &str) {
+pub fn write_lab(home: &Home, sizes: &str) {
     home.write("claim/README.md", "# Claim\n\n{{task claim}}\n\nClaim 1Gi with the label `use: data`.\n");
     let lab = format!(
         "apiVersion: labkit.dev/v1
@@ -25,7 +25,7 @@ tasks:
     home.write("claim/lab.yaml", lab);
 }
 
-fn claim(name: &str, size: &str, mode: &str) -> String {
+pub fn claim(name: &str, size: &str, mode: &str) -> String {
     format!(
         "# Written by {name}
 apiVersion: v1

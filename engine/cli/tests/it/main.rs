@@ -47,6 +47,8 @@ mod operators;
 // The script needs the GNU tools.
 #[cfg(target_os = "linux")]
 mod oracle;
+#[cfg(feature = "book")]
+mod output_folders;
 mod own_cluster;
 mod pack;
 mod playground;

@@ -6,7 +6,7 @@ use crate::home::Home;
 
 const IMPORT: [&str; 5] = ["new", "lab", "tea", "--scenario", "source"];
 
-fn write_scenario(home: &Home) {
+pub fn write_scenario(home: &Home) {
     let index = r#"{"title": "Tea", "backend": {"imageid": "kubernetes-kubeadm-1node"}, "details": {
         "intro": {"background": "setup.sh"},
         "steps": [{"title": "Brew", "text": "step.md", "verify": "verify.sh"}],

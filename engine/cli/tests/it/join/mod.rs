@@ -29,6 +29,11 @@ tasks:
 /// A course in the instructor's home folder, with the lab `note` and the exam `secret`.
 fn course() -> Home {
     let home = Home::new();
+    write_course(&home);
+    home
+}
+
+pub fn write_course(home: &Home) {
     for name in ["note", "secret"] {
         home.write_lab(name, LAB);
     }
@@ -37,17 +42,16 @@ fn course() -> Home {
         "course.yaml",
         format!("apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: Small\n{sessions}\n"),
     );
-    home
 }
 
 /// Dropping it kills the server.
-struct Server {
+pub struct Server {
     process: Child,
     links: Value,
 }
 
 impl Server {
-    fn start(instructor: &Home, address: &str) -> Server {
+    pub fn start(instructor: &Home, address: &str) -> Server {
         let mut command = instructor.command(&["class", "serve", "class", "--listen", address, "--json"]);
         let mut process = command.stdout(Stdio::piped()).spawn().unwrap();
         let line = BufReader::new(process.stdout.take().unwrap()).lines().next();
@@ -56,7 +60,7 @@ impl Server {
         server
     }
 
-    fn get(&self, name: &str) -> String {
+    pub fn get(&self, name: &str) -> String {
         self.links[name].as_str().unwrap().to_owned()
     }
 
