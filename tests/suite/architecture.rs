@@ -208,6 +208,56 @@ fn the_crates_of_a_running_lab_do_no_io() {
     }
 }
 
+/// The files that replace or remove files without `labkit-files`, by the reason why nothing of a person can be lost.
+const DIRECT_WRITERS: &[&str] = &[
+    // They work in a temporary folder.
+    "cli/src/commands/book/source.rs",
+    "cli/src/commands/class/books.rs",
+    "cli/src/console/editor.rs",
+    "kit/book/src/disk.rs",
+    "kit/book/src/playable.rs",
+    "kit/book/src/site.rs",
+    "kit/grader/src/commit_time.rs",
+    "kit/grader/src/sandbox/command.rs",
+    "kit/grader/src/sandbox/mod.rs",
+    "kit/operator-trials/src/local.rs",
+    "kit/submission-files/src/unpack.rs",
+    // They move or remove labkit's own files in its state and data folders.
+    "cli/src/commands/join/keep.rs",
+    "cli/src/demonstration/stage.rs",
+    "kit/daemon/src/process/reserve.rs",
+    "kit/storage/src/cluster_record.rs",
+    "kit/storage/src/lab_state.rs",
+    "kit/storage/src/last_run.rs",
+    "kit/storage/src/practice_exam.rs",
+    "kit/storage/src/record.rs",
+    "kit/storage/src/saved/shared.rs",
+    "kit/storage/src/shell_link.rs",
+    // They lock, move or remove labkit's own files in the folder of a class or of grades.
+    "kit/class/src/folder/members.rs",
+    "kit/class/src/folder/mod.rs",
+    "kit/class/src/folder/sources.rs",
+    "kit/grader/src/acceptance.rs",
+    "kit/grader/src/output/removal.rs",
+    "kit/grader/src/results/lab_folder.rs",
+    "kit/grader/src/results/mod.rs",
+    "kit/grader/src/stored.rs",
+];
+
+#[test]
+fn files_are_replaced_and_removed_through_labkit_files() {
+    let calls = r"\bfs::(write|copy|rename|remove_file|remove_dir_all)\b|\bFile::create\b|\.truncate\(true\)|\.persist\(";
+    let calls = regex::Regex::new(calls).unwrap();
+    let kit = crates().into_iter().filter(|path| path.parent().unwrap().ends_with("kit"));
+    let mut unlisted = Vec::new();
+    for (path, text) in kit.chain([folder("", "cli")]).flat_map(|folder| product(&folder)) {
+        if calls.is_match(&text) && !DIRECT_WRITERS.iter().any(|listed| path.ends_with(listed)) {
+            unlisted.push(path);
+        }
+    }
+    assert!(unlisted.is_empty(), "use labkit-files in {unlisted:#?}");
+}
+
 /// Fails if a Rust file below these paths matches a regular expression.
 #[track_caller]
 fn check_absent(pattern: &str, paths: &str) {
