@@ -68,7 +68,7 @@ pub use sockets::{
 };
 pub use start::{find_program, run, run_in, spawn};
 pub use streams::{Io, Sink, Stdin, StdinClient, StdinWriter, StreamError, for_terminal};
-pub use syntax::Dialect;
+pub use syntax::{Dialect, comments};
 pub use terminal::{History, RawMode, TypedInput};
 pub use volume::{Content, FileError, FileView, Volume, VolumeFiles};
 

@@ -1,5 +1,6 @@
 //! Parses lists, pipelines and compound commands.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::simple::STDERR_TO_STDOUT;
@@ -21,6 +22,7 @@ impl Parser {
             here_documents: None,
             extension: None,
             keeps_carriage_returns: false,
+            comments: BTreeMap::new(),
         }
     }
 
@@ -78,9 +80,11 @@ impl Parser {
                         || self.chars[self.at - 1].is_ascii_whitespace()
                         || OPERATORS.contains(self.chars[self.at - 1]) =>
                 {
+                    let start = self.at;
                     while self.peek().is_some_and(|letter| letter != '\n') {
                         self.at += 1;
                     }
+                    self.comments.insert(start, self.at);
                 }
                 _ => return,
             }

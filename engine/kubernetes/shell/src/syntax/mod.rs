@@ -13,6 +13,8 @@ pub(crate) mod pasted;
 mod simple;
 mod words;
 
+use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use labkit_gaps::Gap;
@@ -199,6 +201,14 @@ pub(super) fn parse_exactly(text: &str) -> Result<List, SyntaxError> {
     Parser { keeps_carriage_returns: true, ..Parser::new(text) }.whole()
 }
 
+/// Returns the bytes of each comment in a script, or `None` if the script cannot be parsed.
+pub fn comments(script: &str) -> Option<Vec<Range<usize>>> {
+    let mut parser = Parser::new(script);
+    parser.whole().ok()?;
+    let offsets: Vec<usize> = script.char_indices().map(|(offset, _)| offset).chain([script.len()]).collect();
+    Some(parser.comments.into_iter().map(|(start, end)| offsets[start]..offsets[end]).collect())
+}
+
 /// Returns a word that expands to exactly this text.
 pub(super) fn single_quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
@@ -221,4 +231,6 @@ struct Parser {
     extension: Option<dialect::Extension>,
     /// Whether a carriage return belongs to its word.
     keeps_carriage_returns: bool,
+    /// The end of each comment, by its start.
+    comments: BTreeMap<usize, usize>,
 }
