@@ -3,6 +3,7 @@ apiVersion: labkit.dev/v1alpha1
 kind: Course
 id: how-kubernetes-works-inside
 title: {en: How Kubernetes works inside, ko: 쿠버네티스 내부 들여다보기}
+solutions: always
 sessions:
   - id: session-0
     title: {en: From Docker to Kubernetes, ko: Docker에서 쿠버네티스로}

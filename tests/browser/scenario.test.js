@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
@@ -17,6 +17,8 @@ async function bookWithScenario(home) {
     promisify(execFile)(labkit, words, { cwd: home, env: { HOME: home } });
   await run("new", "course", "course");
   await run("new", "lab", "tea", "--dir", "course", "--scenario", resolve("tests/browser/scenario"));
+  const course = join(home, "course/course.yaml");
+  await writeFile(course, (await readFile(course, "utf8")).replace(", released: false", ""));
   await buildBook(join(home, "course"), join(home, "site"));
   return join(home, "site");
 }

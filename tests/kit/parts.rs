@@ -156,7 +156,12 @@ fn a_merged_definition_needs_no_other_file() {
 
 #[test]
 fn no_reader_of_the_file_sees_the_texts() {
-    for reader in [Reader::Book, Reader::Handout, Reader::Exam, Reader::Terminal { commands: true }] {
+    for reader in [
+        Reader::Book,
+        Reader::Student { solutions: false },
+        Reader::Exam,
+        Reader::Terminal { commands: true },
+    ] {
         let page = Page::parse(ENGLISH).markdown_for(reader);
         assert!(
             page.contains("Scale it up.") && !page.contains("kubectl") && !page.contains("scaled"),

@@ -13,8 +13,11 @@ export const MEMBER_KEY = `labkit-class:${classUrl.pathname}`;
 /** A page keeps its member until it is reloaded. A copy of work has none. @type {Member | null} */
 export const member = isCopy ? null : JSON.parse(stored(MEMBER_KEY) ?? "null");
 
+/** `labkit book serve` has the lecturer's book at another address in each run. */
+const bookPath = siteUrl.pathname.replace(/^\/lecturer\/[0-9a-f]{40}\/$/, "/");
+
 /**
  * The part of a storage key that tells whose work it is. Several books can share an origin, and several students a
  * browser. A page can therefore only read, and send, the work of its own member.
  */
-export const storagePath = member ? `${classUrl.pathname}@${encodeURIComponent(member.id)}/` : siteUrl.pathname;
+export const storagePath = member ? `${classUrl.pathname}@${encodeURIComponent(member.id)}/` : bookPath;

@@ -4,10 +4,13 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_course::{LabEntry, LabFolder};
-use labkit_course_files::{EmbeddedFiles, OpenCourse, course_files, report_withheld, require_submissions};
-use labkit_handout::{Handout, Packed, only_exam, pack};
+use labkit_course_files::{
+    EmbeddedFiles, OpenCourse, course_files, how_to_release, report_withheld, require_submissions,
+};
+use labkit_handout::{StudentCourse, exam_warnings, only_exam};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::create_files;
+use labkit_storage::real_time;
 use labkit_text::{Text, text};
 use serde::Serialize;
 
@@ -50,9 +53,18 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     } else {
         arguments.labs.clone()
     };
-    let (open_course, withheld) =
-        if wanted.is_empty() { whole.for_students()? } else { (whole.with_drills(&wanted)?, Vec::new()) };
-    let chosen = select_labs(&open_course, &wanted)?;
+    let mut withheld: Vec<LabEntry> = Vec::new();
+    if wanted.is_empty() {
+        withheld.extend(whole.loaded.course.withheld(real_time::date()).cloned());
+    }
+    let open_course = whole.with_drills(&wanted)?;
+    let mut chosen = select_labs(&open_course, &wanted)?;
+    chosen.retain(|lab| withheld.iter().all(|entry| entry.name() != lab.name()));
+    if chosen.is_empty() {
+        return Err(
+            Failure::usage(text!("every lab is an exam or is not released yet")).next(how_to_release())
+        );
+    }
     require_submissions(chosen.iter().copied(), |name| name == "start")?;
     let out = &arguments.out;
     if out.symlink_metadata().is_ok() {
@@ -62,21 +74,25 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         return Err(Failure::usage(message).next(next));
     }
     let source = course_files(course::folder(global)?.as_deref());
-    let handout =
-        if arguments.exam { Handout::Exam { minutes: arguments.minutes } } else { Handout::Practice };
-    let Packed { files, left_out } = pack(source.as_ref(), &open_course.loaded, &chosen, handout)?;
-    let labs = files.0.into_iter().map(|(path, bytes)| (Path::new("labs").join(path), bytes));
-    let files: labkit_files::Files = labs.chain(super::schema::in_subfolder()).collect();
+    let copy = if arguments.exam {
+        StudentCourse::exam(source.as_ref(), &open_course.loaded, &chosen, arguments.minutes)?
+    } else {
+        StudentCourse::practice(source.as_ref(), &open_course.loaded, &chosen)?
+    };
+    let left_out = copy.left_out();
+    let files = handout_files(&copy);
     create_files(out, &files)?;
-    for warning in handout.warnings(&open_course.loaded.course, &chosen, &EmbeddedFiles::course()) {
-        screen.warn(warning);
+    if arguments.exam {
+        for warning in chosen.iter().flat_map(|lab| exam_warnings(lab, &EmbeddedFiles::course())) {
+            screen.warn(warning);
+        }
     }
     if screen.json {
         screen.print_json(&JsonOutput {
             out,
             labs: chosen.iter().map(|lab| lab.name()).collect(),
             files: files.len(),
-            left_out: &left_out,
+            left_out,
             withheld: withheld.iter().map(LabEntry::name).collect(),
         });
         return Ok(Exit::Passed);
@@ -90,6 +106,12 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         screen.print_lines(left_out.iter().map(|path| format!("  {path}")).collect());
     }
     Ok(Exit::Passed)
+}
+
+/// Returns the content of a handout's folder: the course, and the schemas for editors.
+pub(super) fn handout_files(copy: &StudentCourse) -> labkit_files::Files {
+    let labs = copy.files().0.iter().map(|(path, bytes)| (Path::new("labs").join(path), bytes.clone()));
+    labs.chain(super::schema::in_subfolder()).collect()
 }
 
 fn summary(arguments: &PackArguments, chosen: &[&LabFolder]) -> Text {

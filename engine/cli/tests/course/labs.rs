@@ -15,6 +15,7 @@ pub fn add_to(cases: &mut Cases) {
     for folder in lab_folders() {
         let name = lab_name(folder);
         cases.quick(format!("labs::{name}::solution"), || check_solution(&lab(folder)));
+        cases.quick(format!("labs::{name}::copy"), || crate::copies::check(&lab(folder)));
         cases.thorough(format!("labs::{name}::submissions"), || check_submissions(&lab(folder)));
         cases.thorough(format!("labs::{name}::sleep"), || crate::sleep::check(&lab(folder)));
     }

@@ -8,6 +8,7 @@
 //! - `own_kubectl`: labkit's kubectl beside the real one.
 
 mod cases;
+mod copies;
 mod digests;
 mod drills;
 mod files;

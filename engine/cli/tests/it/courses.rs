@@ -161,7 +161,7 @@ fn a_handout_omits_exams_and_unreleased_labs_and_keeps_the_numbers() {
         "{lab: builtin:run-a-pod, exam: true}, {lab: builtin:quarantine, released: 2999-01-01}, \
          {lab: builtin:time-machine, released: 2020-01-01}",
     );
-    let said = ["run-a-pod, which is an exam", "until 2999-01-01", "To include a lab"];
+    let said = ["run-a-pod, which is an exam", "until 2999-01-01", "To release a lab"];
     home.run_in("mine", &["pack", "--student", "--out", "../handout"]).exits_with(0).out_has(&said);
     let labs = &home.json(&["--course", "handout"])["labs"];
     assert_eq!(json!([labs[0]["name"], labs[0]["number"], labs[1]]), json!(["time-machine", "1.3", null]));

@@ -100,7 +100,7 @@ fn no_translation_is_dropped_in_silence() {
     home.write("notes/chapters/rules.fr.md", "# Règles");
     home.write("notes/chapters/rules.md", "# Rules");
     home.write("notes/locales/japanese.po", CATALOGUE);
-    for command in ["lint --quick --seeds 1", "book build --out site"] {
+    for command in ["lint --quick --seeds 1", "book build --lecturer --out site"] {
         run(&home, command).exits_with(0).err_has(&[
             "second/README.zh_CN.md is not read as a translation; rename it to second/README.zh-CN.md",
             "rename it to second/README.ja.md",

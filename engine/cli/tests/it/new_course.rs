@@ -57,7 +57,7 @@ fn a_new_course_has_one_language_and_its_own_book() {
 fn a_book_for_students_has_pictures_but_no_answers() {
     let home = Home::new();
     home.run(&["new", "course", "notes"]).exits_with(0);
-    let more = "\n[Steps](solution/submission.yaml), [plan](../session-1/lecturer.md), [more](more.md)\n\n\
+    let more = "\n{{diagram}}\n\n[Steps](solution/submission.yaml), [plan](../session-1/lecturer.md), [more](more.md)\n\n\
         {{notes}}\n> secret-1\n\n## The way\n\n{{solution}}\n\nsecret-2 [file](way.txt)\n";
     home.write("notes/two-replicas/README.md", home.read("notes/two-replicas/README.md") + more);
     home.write("notes/two-replicas/way.txt", "secret-3");
@@ -72,8 +72,8 @@ fn a_book_for_students_has_pictures_but_no_answers() {
         let found = String::from_utf8(grep.output().unwrap().stdout).unwrap();
         found.lines().map(str::to_owned).collect::<std::collections::BTreeSet<_>>()
     };
-    assert_eq!(secrets(&[]).len(), 7);
-    assert_eq!(secrets(&["--student"]).first(), None);
+    assert_eq!(secrets(&["--lecturer"]).len(), 7);
+    assert_eq!(secrets(&[]).first(), None);
     let lab = home.read("site/en/labs/two-replicas/index.html");
     assert!(lab.contains("<figure class=\"diagram") && lab.contains("class=\"hint\""), "{lab}");
 }
@@ -86,7 +86,9 @@ fn an_untranslated_page_is_marked() {
         .exits_with(0)
         .out_has(&["Added `second` to the session `session-1`"]);
     assert!(!home.path().join("notes/second/README.ko.md").exists(), "a lab is in its course's languages");
-    assert!(home.read("notes/course.yaml").contains("[two-replicas, second]   "));
+    let listed = home.read("notes/course.yaml");
+    assert!(listed.contains("[two-replicas, {lab: second, released: false}]   "));
+    home.write("notes/course.yaml", listed.replace(", released: false", ""));
     let readme = home.read("notes/second/README.md").replace("# Two replicas", "# 두 번째");
     home.write("notes/second/README.ko.md", readme);
     home.write(

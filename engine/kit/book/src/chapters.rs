@@ -7,6 +7,7 @@ use std::path::Path;
 use handlebars::html_escape;
 use labkit_course::page::{Directive, Page, without_mentions, without_title};
 use labkit_course::syllabus::{Lesson, Syllabus};
+use labkit_handout::PageFilter;
 use labkit_text::{Text, text};
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde::Serialize;
@@ -18,7 +19,7 @@ use crate::error::BookError;
 use crate::glossary::Glossary;
 use crate::page::{AuthorPage, CoursePage, LabPage, LinkedPage};
 use crate::templates::Templates;
-use crate::{Audience, Language, custom_course, lab_numbers, plain};
+use crate::{Language, custom_course, lab_numbers, plain};
 
 /// Everything that the book in one language needs besides the chapters on disk.
 #[derive(Debug)]
@@ -32,7 +33,8 @@ pub struct Contents {
     /// Pages written by the author of a course. `None` for labkit's own course, whose chapters are all in the book's
     /// folder.
     pub pages: Option<Vec<AuthorPage>>,
-    pub audience: Audience,
+    /// Makes the students' copy of a chapter on disk. `None` in the lecturer's book.
+    pub page_filter: Option<PageFilter>,
     /// JSON schemas by file name: `lab.schema.json`.
     pub schemas: BTreeMap<String, Value>,
     pub commands: Vec<CommandPage>,
@@ -62,6 +64,9 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
         let file = chapter.source_path.as_deref().map(|path| path.display().to_string()).unwrap_or_default();
         let file = format!("src/{}/{file}", contents.chapters_in.code());
         let scope = Scope { depth: chapter.path.as_deref().map_or(0, depth), ..scope };
+        if let Some(filter) = &contents.page_filter {
+            chapter.content = filter.chapter(&chapter.content);
+        }
         let content = expand(&file, &chapter.content, scope, &mut errors);
         chapter.content = untranslated_note(contents.chapters_in, scope) + &content;
     });

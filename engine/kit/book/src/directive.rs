@@ -2,7 +2,9 @@
 //! blocks are not changed, except that `mermaid` blocks become diagrams.
 
 use handlebars::html_escape;
-use labkit_course::page::{Block, Directive, Host, Kind, Page, PlacedQuiz, Quiz, QuizId, answer_command};
+use labkit_course::page::{
+    Block, Directive, Host, Kind, Page, PlacedQuiz, Quiz, QuizId, Reader, answer_command,
+};
 use labkit_course::syllabus::Lesson;
 use labkit_text::{Text, text};
 use serde::Serialize;
@@ -71,7 +73,7 @@ struct RunData<'a, Run> {
 /// Expands the directives of a chapter. Those that fail are added to `errors`, each with its position.
 pub fn expand(file: &str, content: &str, scope: Scope<'_>, errors: &mut Vec<Text>) -> String {
     let page = Page::parse(content);
-    let blocks = page.blocks_for(scope.contents.audience.reader());
+    let blocks = page.blocks_for(Reader::Book);
     let quizzes = page.quizzes();
     let mut rest = &blocks[..];
     let mut expanded = String::with_capacity(content.len());
@@ -162,8 +164,11 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
         Directive::Hints(id) => templates.render("hints", find_task(id, require_lab("hints", scope)?)?),
         Directive::Fold => details("fold", text!("Show the commands")),
         Directive::Solution => {
-            require_lab("solution", scope)?;
-            details("solution", text!("Show the solution"))
+            if require_lab("solution", scope)?.is_solution_withheld {
+                details("solution", text!("Show the solution (withheld from students)"))
+            } else {
+                details("solution", text!("Show the solution"))
+            }
         }
         Directive::Afterwards => {
             require_lab("afterwards", scope)?;

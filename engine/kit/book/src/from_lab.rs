@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use labkit_checks::Task;
 use labkit_course::syllabus::Syllabus;
 use labkit_course::translations::choose;
-use labkit_course::{Files, Lab, LabFolder, LoadedCourse, Page};
+use labkit_course::{Availability, Lab, LabEntry, LabFolder, Page};
 use labkit_reports::report::Verdict;
 
 use crate::chapters::Contents;
@@ -23,14 +23,10 @@ use crate::{Audience, Language, ReferenceRun, custom_course, plain};
 /// Input for the book in all languages.
 #[derive(Clone, Copy)]
 pub(crate) struct BookInput<'a> {
-    pub course: &'a LoadedCourse,
-    /// The course's files. Files that pages link to are read from here.
-    pub files: &'a dyn Files,
-    /// Pages written by the author of a course.
-    pub pages: Option<&'a [Page]>,
+    pub audience: Audience<'a>,
+    pub is_custom_course: bool,
     /// Runs of the reference solutions, by lab name.
     pub runs: &'a BTreeMap<String, ReferenceRun>,
-    pub audience: Audience,
     pub program: crate::Program<'a>,
 }
 
@@ -41,19 +37,25 @@ pub(crate) fn contents(
     chapters_in: Language,
     languages: &[Language],
 ) -> Contents {
-    let course = input.course;
+    let course = input.audience.course();
+    let files = input.audience.files();
     let mut builder = PageBuilder { input, language, places: places(input), files: BTreeMap::new() };
     let sessions = builder.sessions();
     // Drills that do not load are left out of the book; `labkit lint` reports their problems.
-    let drills = labkit_course::load_drills(input.files).ok().flatten();
+    let drills = labkit_course::load_drills(files).ok().flatten();
     let exam = drills.as_ref().and_then(|drills| drills.exam.as_ref());
     let course_page = CoursePage {
         title: course.course.title.in_language(language),
         sessions,
-        exam: exam.map(|exam| ExamPage::new(exam, course, input.files, language)),
+        exam: exam.map(|exam| ExamPage::new(exam, course, files, language)),
         drills: drills.map(|drills| DrillsPage::new(&drills, language)),
     };
-    let pages = input.pages.map(|pages| builder.front_pages(pages, &course_page, languages));
+    let pages =
+        input.is_custom_course.then(|| builder.front_pages(input.audience.pages(), &course_page, languages));
+    let page_filter = match input.audience {
+        Audience::Students(copy) => Some(copy.page_filter().clone()),
+        Audience::Lecturer(_) => None,
+    };
     let schemas = labkit_course::schema::schemas().into_iter();
     Contents {
         language,
@@ -61,10 +63,10 @@ pub(crate) fn contents(
         languages: languages.to_vec(),
         course: course_page,
         pages,
-        audience: input.audience,
+        page_filter,
         schemas: schemas.map(|(file, schema)| (file.to_owned(), schema)).collect(),
         commands: crate::commands::pages((input.program)(language)),
-        syllabus: Syllabus::of(input.files, &course.course, |folder| Some(&course.labs.get(folder)?.lab)),
+        syllabus: Syllabus::of(files, &course.course, |folder| Some(&course.labs.get(folder)?.lab)),
         files: builder.files,
     }
 }
@@ -80,14 +82,14 @@ struct PageBuilder<'a> {
 
 impl PageBuilder<'_> {
     fn sessions(&mut self) -> Vec<SessionPage> {
-        let course = self.input.course;
+        let course = self.input.audience.course();
         let numbers = course.numbers();
         let mut sessions = Vec::new();
         for session in &course.course.sessions {
             let mut labs = Vec::new();
             for entry in &session.labs {
                 if let Some(lab) = course.labs.get(&entry.lab) {
-                    labs.push(self.lab(&entry.lab, &numbers[&entry.lab], lab));
+                    labs.push(self.lab(entry, &numbers[&entry.lab], lab));
                 }
             }
             let title = session.title.in_language(self.language);
@@ -95,9 +97,7 @@ impl PageBuilder<'_> {
             let mut lecturer = None;
             if let Some(pages) = course.sessions.get(&session.id) {
                 chapter = pages.chapter.as_ref().and_then(|page| self.page(page, &title));
-                if self.input.audience == Audience::Everyone {
-                    lecturer = pages.lecturer.as_ref().and_then(|page| self.page(page, &title));
-                }
+                lecturer = pages.lecturer.as_ref().and_then(|page| self.page(page, &title));
             }
             let title = numbered(title, &labs);
             sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
@@ -127,9 +127,15 @@ impl PageBuilder<'_> {
         converted
     }
 
-    fn lab(&mut self, path: &str, number: &str, lab: &LabFolder) -> LabPage {
-        let course = &self.input.course.course;
+    fn lab(&mut self, entry: &LabEntry, number: &str, lab: &LabFolder) -> LabPage {
+        let course = &self.input.audience.course().course;
+        let path = &entry.lab;
         let mut page = lab_page(path, number, lab, self.input.runs.get(lab.name()), self.language);
+        let availability = self.input.audience.availability(entry);
+        page.is_exam = availability == Some(Availability::Exam);
+        page.is_withheld = availability.is_some_and(Availability::is_withheld);
+        page.is_solution_withheld =
+            availability.is_some_and(|availability| availability != Availability::WithSolution);
         page.course_key.clone_from(course.id.as_ref().unwrap_or(&course.title.en));
         (page.prose, page.linked_pages) =
             self.follow_links(&format!("{path}/README.md"), &page.chapter(), &page.prose);
@@ -144,9 +150,8 @@ impl PageBuilder<'_> {
 
     /// Returns the text with the links that it needs in the book, and the Markdown files that it links to.
     fn follow_links(&mut self, file: &str, place: &str, text: &str) -> (String, Vec<LinkedPage>) {
-        let BookInput { course, files, audience, .. } = self.input;
-        let source = Source { file, place, text, audience, withheld: &course.withheld };
-        let (text, linked) = follow_links(files, &self.places, source);
+        let (text, linked) =
+            follow_links(self.input.audience.files(), &self.places, Source { file, place, text });
         self.files.extend(linked.files);
         (text, linked.linked_pages)
     }
@@ -163,10 +168,10 @@ fn numbered(title: String, labs: &[LabPage]) -> String {
 
 /// Maps the files of pages to their paths in the book. All languages of a page have the same path.
 fn places(input: BookInput<'_>) -> Places {
-    let labs =
-        input.course.labs.keys().map(|path| (format!("{path}/README.md"), format!("labs/{path}/index.md")));
-    let of_sessions = input.course.sessions.values().flat_map(|pages| [&pages.chapter, &pages.lecturer]);
-    let pages = input.pages.into_iter().flatten().chain(of_sessions.flatten());
+    let course = input.audience.course();
+    let labs = course.labs.keys().map(|path| (format!("{path}/README.md"), format!("labs/{path}/index.md")));
+    let of_sessions = course.sessions.values().flat_map(|pages| [&pages.chapter, &pages.lecturer]);
+    let pages = input.audience.pages().iter().chain(of_sessions.flatten());
     labs.chain(pages.map(|page| (page.path.clone(), place(page)))).collect()
 }
 
@@ -232,6 +237,9 @@ fn lab_page(
         needs_student: lab.assigns_variants() || !lab.variants.is_empty(),
         requires_student: lab.assigns_variants(),
         course_key: String::new(),
+        is_exam: false,
+        is_withheld: false,
+        is_solution_withheld: false,
         tasks: (1..).zip(&lab.tasks).map(|(number, task)| task_page(number, task, language)).collect(),
         run: run.map(|run| run_page(run, language)),
         prose: folder.readme_with_gaps(language).unwrap_or_default(),

@@ -1,6 +1,7 @@
 //! Builds the course as a book with mdBook, in each of its languages. Results, diagrams and timelines come from graded
 //! runs.
 //!
+//! - `audience`: the readers of a book, and the course that they get.
 //! - `page`: types for the templates, in one language. `from_lab` creates them from the lab engine's types.
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
 //! - `figure`: the player or the diagram of a run. `diagram` draws diagrams as SVG, and `timeline` lists the messages.
@@ -15,9 +16,11 @@
 //! - `playable`: adds the engine, with which labs run in a browser.
 //! - `preprocess`: the preprocessor for plain mdBook.
 //!
-//! Invariants: the built book needs no network. The same reports give the same pages.
+//! Invariants: the built book needs no network. The same reports give the same pages. This crate hides nothing: the
+//! students' book is built from their copy of the course.
 
 mod assets;
+mod audience;
 mod chapters;
 mod commands;
 mod custom_course;
@@ -50,8 +53,6 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use labkit_course::page::Reader;
-use labkit_course::{Files, LoadedCourse, MemoryFiles, Page};
 use labkit_reports::picture::Excerpt;
 use labkit_reports::report::Report;
 use labkit_text::Language;
@@ -60,24 +61,11 @@ use serde::Serialize;
 use from_lab::BookInput;
 
 pub use assets::has_theme;
+pub use audience::{Audience, WholeCourse};
 pub use error::BookError;
 pub use playable::Engine;
 pub use preprocess::{root, supports};
 pub use site::FILE_LIST;
-
-/// The readers of a book.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Audience {
-    Everyone,
-    /// The book has no results of reference runs, solutions, speaker notes or pages for lecturers.
-    Students,
-}
-
-impl Audience {
-    fn reader(self) -> Reader {
-        if self == Audience::Students { Reader::StudentBook } else { Reader::Book }
-    }
-}
 
 /// Options for building a book.
 pub struct BuildOptions<'a> {
@@ -85,13 +73,10 @@ pub struct BuildOptions<'a> {
     pub root: PathBuf,
     /// Output folder. It must be missing, empty, or contain an earlier book.
     pub out: PathBuf,
-    pub course: &'a LoadedCourse,
-    /// The course's files. Pictures and data that its pages link to are copied into the book.
-    pub files: &'a dyn Files,
-    /// Pages written by the author of a course. If set, only the chapters at `root` that students need are included.
-    /// `None` for labkit's own course, which uses all of them.
-    pub pages: Option<Vec<Page>>,
-    pub audience: Audience,
+    pub audience: Audience<'a>,
+    /// Whether the book begins with the pages beside `course.yaml`, and has only those chapters at `root` that students
+    /// need. Otherwise it has all chapters, as for labkit's own course.
+    pub is_custom_course: bool,
     /// Without an engine, labs run only with `labkit book serve`.
     pub engine: Option<Engine>,
     /// Runs of the reference solutions, by lab name. The page of a lab without a run says so.
@@ -112,17 +97,10 @@ pub struct ReferenceRun {
 /// Builds the book in all languages of the course. In `out`, it changes only files that labkit wrote.
 /// Returns the start page, which links to all languages.
 pub fn build(options: BuildOptions<'_>) -> Result<PathBuf, BookError> {
-    let BuildOptions { course, files, runs, .. } = &options;
-    let input = BookInput {
-        course,
-        files: *files,
-        pages: options.pages.as_deref(),
-        runs,
-        audience: options.audience,
-        program: options.program,
-    };
+    let BuildOptions { audience, is_custom_course, program, .. } = options;
+    let input = BookInput { audience, is_custom_course, runs: &options.runs, program };
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
-    let languages = course.languages();
+    let languages = audience.languages();
     let contents = |language: &Language| {
         let candidates = [*language, Language::En].into_iter().chain(languages.iter().copied());
         let authored: Vec<Language> = candidates.chain(Language::built_in()).filter(is_authored).collect();
@@ -173,20 +151,12 @@ pub fn page_of_run(report: &Report, language: Language) -> String {
 /// Handles the input that mdBook sends to `labkit book preprocess`. Returns the completed book as JSON.
 pub fn preprocess(
     input: &str,
-    course: &LoadedCourse,
+    audience: Audience<'_>,
     runs: &BTreeMap<String, ReferenceRun>,
     program: Program<'_>,
 ) -> Result<String, BookError> {
-    // mdBook empties the output folder after its preprocessors have run, so linked files cannot be copied here.
-    let book_input = BookInput {
-        course,
-        files: &MemoryFiles::default(),
-        pages: None,
-        runs,
-        audience: Audience::Everyone,
-        program,
-    };
+    let book_input = BookInput { audience, is_custom_course: false, runs, program };
     preprocess::process(input, |language| {
-        from_lab::contents(book_input, language, language, &course.languages())
+        from_lab::contents(book_input, language, language, &audience.languages())
     })
 }

@@ -1,13 +1,12 @@
 //! Follows the links of a page. Links to other pages are changed to their path in the book, and linked files are copied
-//! into it. A book for students gets neither the solutions on a page nor files that contain solutions.
+//! into it.
 
 use std::collections::BTreeMap;
 
 use labkit_course::Files;
-use labkit_course::page::{Block, Directive, Link, Page, within};
+use labkit_course::page::{Link, Page, within};
 use labkit_course::translations::without_language;
 
-use crate::Audience;
 use crate::page::LinkedPage;
 
 /// Paths of pages in the book, by their paths relative to `course.yaml` and without a language.
@@ -21,9 +20,6 @@ pub struct Source<'a> {
     /// Path in the book: `labs/session-2/kill-the-leader/index.md`.
     pub place: &'a str,
     pub text: &'a str,
-    pub audience: Audience,
-    /// The beginnings of the paths of labs and chapters that students must not get yet.
-    pub withheld: &'a [String],
 }
 
 /// Everything that a page links to.
@@ -43,9 +39,6 @@ pub fn follow_links(files: &dyn Files, places: &Places, page: Source<'_>) -> (St
     (text, follower.linked)
 }
 
-/// The target of a link to something that the reader must not get.
-const NOWHERE: &str = "#";
-
 /// Collects the files that a page and its linked pages refer to.
 struct Follower<'a> {
     files: &'a dyn Files,
@@ -58,19 +51,15 @@ impl Follower<'_> {
     fn follow_page(&mut self, page: Source<'_>) -> String {
         let course_folder = folder_of(page.file);
         let book_folder = folder_of(page.place);
-        let mut text = page.visible_text();
+        let mut text = page.text.to_owned();
         // Replace the links from the end, so that the positions of the others do not change.
         for link in Page::parse(&text).links.into_iter().rev() {
             let Some(target) = link.file() else { continue };
             let Some(file) = within(course_folder, &target) else { continue };
-            if page.audience == Audience::Students && is_for_lecturers(&file) {
-                text.replace_range(link.span, NOWHERE);
-            } else if let Some(other_page) = self.places.get(&without_language(&file)) {
+            if let Some(other_page) = self.places.get(&without_language(&file)) {
                 text.replace_range(link.span.clone(), &relative_link(book_folder, other_page, &link));
-            } else if page.withheld.iter().any(|path| file.starts_with(path)) {
-                text.replace_range(link.span, NOWHERE);
             } else if let Some(place) = within(book_folder, &target) {
-                self.add_file(&file, place, page);
+                self.add_file(&file, place);
             }
         }
         text
@@ -78,7 +67,7 @@ impl Follower<'_> {
 
     /// Adds a file to the book, unless it is included already. Missing files are ignored here, because `labkit lint`
     /// reports them.
-    fn add_file(&mut self, file: &str, place: String, from: Source<'_>) {
+    fn add_file(&mut self, file: &str, place: String) {
         let is_included = self.linked.files.contains_key(&place)
             || self.linked.linked_pages.iter().any(|page| page.place == place);
         if is_included {
@@ -99,30 +88,9 @@ impl Follower<'_> {
             place: place.clone(),
             text: String::new(),
         });
-        let text = self.follow_page(Source { file, place: &place, text, ..from });
+        let text = self.follow_page(Source { file, place: &place, text });
         self.linked.linked_pages[index].text = text;
     }
-}
-
-impl Source<'_> {
-    /// Returns the blocks of the page that its audience may see.
-    fn visible_text(&self) -> String {
-        let blocks = Page::parse(self.text).blocks_for(self.audience.reader());
-        blocks.iter().filter(|block| !self.shows_withheld_lab(block)).map(|block| &*block.source).collect()
-    }
-
-    /// Whether a block is a figure with the run of a lab that is withheld.
-    fn shows_withheld_lab(&self, block: &Block<'_>) -> bool {
-        let Some(Directive::Figure { lab: Some(lab), .. }) = block.directive() else { return false };
-        self.withheld.iter().any(|path| path.ends_with('/') && path.rsplit('/').nth(1) == Some(lab))
-    }
-}
-
-/// Whether a file of the course contains answers, a solution or notes for lecturers.
-fn is_for_lecturers(file: &str) -> bool {
-    let names = ["solution", "right", "wrong", "lab.yaml"];
-    file.split('/')
-        .any(|name| names.contains(&name) || name.starts_with("lecturer.") && name.ends_with(".md"))
 }
 
 fn folder_of(file: &str) -> &str {
@@ -156,13 +124,7 @@ mod tests {
         let places = places.map(|(file, place)| (file.to_owned(), place.to_owned())).into();
         let text =
             "![](plan.svg) [two](../two/README.md#a) [home](../README.md) [more](more.md) [gone](x.yaml)";
-        let page = Source {
-            file: "one/README.md",
-            place: "labs/one/index.md",
-            text,
-            audience: Audience::Everyone,
-            withheld: &[],
-        };
+        let page = Source { file: "one/README.md", place: "labs/one/index.md", text };
         let (text, linked) = follow_links(&MemoryFiles(files.into()), &places, page);
         assert_eq!(
             text,

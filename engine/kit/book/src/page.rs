@@ -56,6 +56,10 @@ pub struct LabPage {
     pub requires_student: bool,
     /// Identifies the course in every language: its id, else its English title.
     pub course_key: String,
+    /// These three mark what students do not get, in the lecturer's book.
+    pub is_exam: bool,
+    pub is_withheld: bool,
+    pub is_solution_withheld: bool,
     pub tasks: Vec<TaskPage>,
     pub run: Option<RunPage>,
     /// README text, before directives are expanded.

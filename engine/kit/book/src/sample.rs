@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::chapters::Contents;
 use crate::from_lab::run_page;
 use crate::page::{AuthorPage, CheckPage, CoursePage, HintPage, LabPage, SessionPage, TaskPage};
-use crate::{Audience, Language, ReferenceRun};
+use crate::{Language, ReferenceRun};
 
 pub(crate) fn contents(language: Language) -> Contents {
     Contents {
@@ -19,7 +19,7 @@ pub(crate) fn contents(language: Language) -> Contents {
         languages: Language::built_in().collect(),
         course: course(language),
         pages: None,
-        audience: Audience::Everyone,
+        page_filter: None,
         schemas: schemas(),
         commands: crate::commands::pages(
             Command::new("labkit").subcommands(["etcd", "grade", "up"].map(Command::new)),
@@ -111,6 +111,9 @@ fn lab(language: Language) -> LabPage {
         needs_student: false,
         requires_student: false,
         course_key: "sample".to_owned(),
+        is_exam: false,
+        is_withheld: false,
+        is_solution_withheld: false,
         tasks: vec![TaskPage {
             id: "survive".to_owned(),
             number: 1,

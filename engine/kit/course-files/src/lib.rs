@@ -26,8 +26,8 @@ pub use embedded::{EmbeddedFiles, built_in_course, course_files};
 pub use folder_files::FolderFiles;
 pub use locate::{course_above, course_folder, use_catalogues, with_folder};
 pub use outline::{
-    OpenCourse, Outline, Session, course_drills, course_key, course_lab_names, course_outline, open_course,
-    report_withheld,
+    OpenCourse, Outline, Session, course_drills, course_key, course_lab_names, course_outline,
+    how_to_release, open_course, report_withheld,
 };
 pub use scores::scores_of_running;
 pub use selected_lab::{SelectedLab, as_path, find_labs, read_lab, require_submissions};

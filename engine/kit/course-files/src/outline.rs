@@ -9,7 +9,7 @@ use labkit_course::{
 };
 use labkit_notation::document::did_you_mean;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::{CourseKey, real_time};
+use labkit_storage::CourseKey;
 use labkit_text::{Text, text};
 
 use crate::embedded::course_files;
@@ -77,19 +77,6 @@ impl OpenCourse {
         let session = CourseSession { id: "drawn".to_owned(), title: text!("Drills"), chapter: None, labs };
         self.loaded.course.sessions.push(session);
         Ok(OpenCourse::new(self.loaded, self.outline.folder))
-    }
-
-    /// Takes out the exams and the labs that are not released yet, and returns their entries.
-    pub fn for_students(mut self) -> Result<(OpenCourse, Vec<LabEntry>), Failure> {
-        let now = real_time::date();
-        let withheld = self.loaded.course.entries().filter(|entry| entry.is_withheld(now)).cloned().collect();
-        self.loaded.withhold(now);
-        if self.loaded.labs.is_empty() {
-            return Err(
-                Failure::usage(text!("every lab is an exam or is not released yet")).next(how_to_include())
-            );
-        }
-        Ok((OpenCourse::new(self.loaded, self.outline.folder), withheld))
     }
 }
 
@@ -196,7 +183,7 @@ pub fn course_key(named: Option<&Path>) -> Result<CourseKey, Failure> {
     load(named, load_course_file).map(|(course, folder)| key(&course, folder))
 }
 
-/// Says which labs [`OpenCourse::for_students`] has left out.
+/// Says which labs students do not get, and how to release them.
 pub fn report_withheld(screen: &Screen, withheld: &[LabEntry]) {
     for entry in withheld {
         let name = entry.name();
@@ -211,12 +198,12 @@ pub fn report_withheld(screen: &Screen, withheld: &[LabEntry]) {
         screen.print_prose(message);
     }
     if !withheld.is_empty() {
-        screen.print_prose(how_to_include());
+        screen.print_prose(how_to_release());
     }
 }
 
-fn how_to_include() -> Text {
+pub fn how_to_release() -> Text {
     text!(
-        "To include a lab, remove `exam` or `released` from its entry in course.yaml. For a handout of that lab alone, pass its name to labkit pack."
+        "To release a lab, remove `released` from its entry in course.yaml. To hand out an exam, run labkit pack LAB --exam, or open it on the wall of a class."
     )
 }

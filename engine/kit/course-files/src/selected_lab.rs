@@ -2,13 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_course::{LabFolder, load_lab, load_lab_by_name};
+use labkit_course::{Availability, Course, LabFolder, load_course_file, load_lab, load_lab_by_name};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_screen::Failure;
 use labkit_storage::files::cannot_read;
-use labkit_storage::{CourseKey, Owner};
+use labkit_storage::{CourseKey, Owner, real_time};
 use labkit_text::text;
 
+use crate::embedded::course_files;
 use crate::folder_files::FolderFiles;
 use crate::locate::{course_above, key, load, locate_problems, use_catalogues};
 use crate::outline::{Outline, course_outline};
@@ -40,18 +41,32 @@ impl SelectedLab {
     /// Without one, it is a course of its own.
     pub fn owner(&self) -> Owner {
         let course = match &self.path {
-            Some(path) => self.listing_course(path).unwrap_or_else(|| self.own_course(path)),
+            Some(path) => match self.listing_course(path) {
+                Some((course, root)) => key(&course, Some(root)),
+                None => self.own_course(path),
+            },
             None => self.course.clone(),
         };
         Owner { course, mode: self.folder.lab.mode() }
     }
 
-    /// Returns the course above the lab's folder, if it lists this very folder. One that does not load lists nothing.
-    fn listing_course(&self, path: &Path) -> Option<CourseKey> {
+    /// Returns how much of the lab students get now. A lab that no course lists is for practice.
+    pub fn availability(&self) -> Availability {
+        let course = match &self.path {
+            Some(path) => self.listing_course(path).map(|(course, _)| course),
+            None => load_course_file(course_files(self.course.folder.as_deref()).as_ref()).ok(),
+        };
+        let Some(course) = course else { return Availability::Practice };
+        let entry = course.entries().find(|entry| entry.name() == self.folder.name());
+        entry.map_or(Availability::Practice, |entry| course.availability(entry, real_time::date()))
+    }
+
+    /// Returns the course above the lab's folder, with its own folder, if it lists this very folder. One that does not load lists nothing.
+    fn listing_course(&self, path: &Path) -> Option<(Course, PathBuf)> {
         let root = course_above(path)?.canonicalize().ok()?;
         let (course, lab) = load_lab_by_name(&FolderFiles::new(&root), self.folder.name()).ok()??;
         let listed_path = root.join(lab.dir).canonicalize().ok()?;
-        (listed_path == path).then(|| key(&course, Some(root)))
+        (listed_path == path).then_some((course, root))
     }
 
     fn own_course(&self, path: &Path) -> CourseKey {

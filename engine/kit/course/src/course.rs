@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use jiff::Timestamp;
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::de::Error;
@@ -31,8 +30,11 @@ pub struct Course {
     pub id: Option<String>,
     /// The course's title.
     pub title: Text,
+    /// When students see the solutions of the labs that they have: never (the default), always, from a date in UTC such as
+    /// 2026-10-05, or from a time such as 2026-10-05 09:00+09:00.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub solutions: Option<String>,
     /// The sessions, in the order in which they are taught.
-    #[schemars(length(min = 1))]
     pub sessions: Vec<CourseSession>,
 }
 
@@ -76,14 +78,17 @@ pub struct LabEntry {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(regex(pattern = "^[0-9]+[.][0-9]+$"))]
     pub number: Option<String>,
-    /// Whether the lab is an exam. The book for students omits it, and so does a handout unless you name the lab.
+    /// Whether the lab is an exam. Students get it only when you hand it out, and then without its checks.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub exam: bool,
-    /// Omits the lab like an exam: while it is false, or before a date in UTC such as 2026-10-05, or before a time such
+    /// Withholds the lab from students: while it is false, or before a date in UTC such as 2026-10-05, or before a time such
     /// as 2026-10-05 09:00+09:00.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(extend("type" = ["boolean", "string"]))]
     pub released: Option<Value>,
+    /// When students see this lab's solution, in place of the course's `solutions`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub solutions: Option<String>,
     /// Another title for a built-in lab.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<Text>,
@@ -179,20 +184,6 @@ impl LabEntry {
         path.rsplit('/').next().unwrap_or(path)
     }
 
-    /// Whether students must not get the lab at this time.
-    pub fn is_withheld(&self, now: Timestamp) -> bool {
-        self.exam || self.release_time().is_none_or(|release| now < release)
-    }
-
-    /// Returns `None` if `released` is not a valid time.
-    pub(crate) fn release_time(&self) -> Option<Timestamp> {
-        match &self.released {
-            Some(Value::String(time)) => time.parse().or_else(|_| format!("{time}T00:00Z").parse()).ok(),
-            Some(Value::Bool(false)) => Some(Timestamp::MAX),
-            _ => Some(Timestamp::MIN),
-        }
-    }
-
     /// The first field that changes the lab itself.
     pub(crate) fn changed_field(&self) -> Option<&'static str> {
         let fields = [
@@ -230,18 +221,5 @@ mod tests {
         check(&[("one", &["a=1.2", "b=1.3", "c"])], &["1.1", "1.2", "1.3"]);
         check(&[("one", &["a=2.4", "b=2.4"])], &["2.4", "1.2"]);
         check(&[("intro", &["a"]), ("week-1", &["b"]), ("week-5", &["c"])], &["1.1", "1.2", "5.1"]);
-    }
-
-    #[test]
-    fn a_lab_is_withheld_until_its_release() {
-        let now = "2026-10-05T00:30Z".parse().unwrap();
-        let is_withheld =
-            |released| LabEntry { released: Some(released), ..LabEntry::new("a") }.is_withheld(now);
-        assert!(
-            [json!(false), json!("2026-10-06"), json!("2026-10-05 10:00+09:00")].into_iter().all(is_withheld)
-        );
-        assert!(
-            ![json!(true), json!("2026-10-05"), json!("2026-10-05 09:00+09:00")].into_iter().any(is_withheld)
-        );
     }
 }

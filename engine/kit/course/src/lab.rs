@@ -196,6 +196,11 @@ impl Lab {
         self.any_order && self.mode() == Mode::Exam
     }
 
+    /// Whether the lab has a setting that applies only to an exam, which shows that it was written as one.
+    pub fn is_written_as_exam(&self) -> bool {
+        self.exam.is_some() || self.any_order || self.allow_undo
+    }
+
     pub fn allows_undo(&self) -> bool {
         self.allow_undo || self.mode() != Mode::Exam
     }

@@ -2,12 +2,14 @@
 //!
 //! - `course`, `lab`, `submission` with `earlier_run`, `key_seed` and `webhook_answer`, [`policy`], [`drills`], `exam`: the types of the files. [`schema`]: their JSON schemas.
 //! - [`kubeadm`]: a cluster that a kubeadm file describes. [`variants`]: values that differ between students. `mode`: [`Mode`].
+//! - `availability`: how much of a lab students get at a time.
 //! - `real_cluster`: the settings for a real cluster, and the parts of a lab that need the simulation.
 //! - [`page`]: a page in Markdown. [`translations`]: the languages of a course. [`syllabus`]: where it teaches what.
 //! - `load`: reads and validates all of these, through the trait [`Files`] in `source`.
 //!
 //! Invariants: this crate opens no files and boots no cluster. It reports all problems of all files at once.
 
+mod availability;
 mod course;
 pub mod drills;
 mod earlier_run;
@@ -28,16 +30,17 @@ pub mod translations;
 pub mod variants;
 mod webhook_answer;
 
+pub use availability::Availability;
 pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
 pub use earlier_run::{EARLIER_RUNS_MAX, EarlierRun, WorkItem, origin_of};
 pub use key_seed::KeySeed;
 pub use lab::{ApiVersion, Lab, PictureView};
 pub use load::{
-    BuiltInCourse, CHAPTERS, EditedCourse, Homework, LabFolder, LabLock, LabOutline, LoadedCourse, Lock,
-    MergedDefinition, Page, PolicyFile, UNTRUSTED_FILE, add_lab_to_course, decode_source, drill_files,
-    is_of_solutions, load_course, load_course_file, load_drills, load_images, load_lab, load_lab_by_name,
-    load_lab_names, load_outline, load_pages, load_student_submission, manifest_files, merged_definition,
-    parse_answer, parse_lab, renamed_copy, with_built_in,
+    BuiltInCourse, CHAPTERS, EditedCourse, Homework, LECTURER, LabFolder, LabLock, LabOutline, LoadedCourse,
+    Lock, MergedDefinition, Page, PolicyFile, UNTRUSTED_FILE, add_lab_to_course, check_pointers,
+    decode_source, drill_files, is_of_solutions, load_course, load_course_file, load_drills, load_images,
+    load_lab, load_lab_by_name, load_lab_names, load_outline, load_pages, load_student_submission,
+    manifest_files, merged_definition, parse_answer, parse_lab, renamed_copy, step_lists, with_built_in,
 };
 pub use mode::Mode;
 pub use real_cluster::{PodSecurity, RealClusterSpec, SimulatedPart};

@@ -3,32 +3,12 @@
 //! before, but reading the file reveals no answer. This is not real protection: students can evaluate the expression or
 //! try answers.
 
-use labkit_course::{Lab, LabFolder, parse_lab};
 use labkit_notation::cel::Cel;
-use labkit_notation::document::to_yaml;
 use labkit_sim::seed::fnv1a;
 use serde_json::Value;
 
-/// Returns a lab.yaml with obfuscated answers, or `None` if it has no constant answers. Comments are removed, because
-/// they may contain the answers.
-pub(crate) fn obfuscate(text: &str) -> Option<String> {
-    let mut lab = parse_lab(text)?;
-    let has_constants = obfuscate_answers(&mut lab);
-    let schema = text.lines().next().filter(|line| line.starts_with("# yaml-language-server:"));
-    let schema = schema.map(|line| format!("{line}\n")).unwrap_or_default();
-    has_constants.then(|| format!("{schema}{}", to_yaml(&lab)))
-}
-
-/// Returns the lab as students load it from a handout for practice.
-pub fn practice_lab(lab: &LabFolder) -> Option<Lab> {
-    lab.edited_lab(|document| {
-        obfuscate_answers(document);
-    })
-}
-
-/// Replaces the constant answers in a lab's document. Returns whether there were any.
-fn obfuscate_answers(lab: &mut Value) -> bool {
-    let mut has_constants = false;
+/// Replaces the constant answers in a lab's definition.
+pub(crate) fn obfuscate(lab: &mut Value) {
     let tasks = lab.get_mut("tasks").and_then(Value::as_array_mut).into_iter().flatten();
     let checks = tasks.filter_map(|task| task.get_mut("checks")?.as_array_mut()).flatten();
     for answer in checks.filter_map(|check| check.get_mut("answer")) {
@@ -42,11 +22,9 @@ fn obfuscate_answers(lab: &mut Value) -> bool {
             let expression = source.as_str().map_or_else(|| source.to_string(), str::to_owned);
             if let Some(obfuscated) = obfuscate_expression(&expression) {
                 *source = Value::String(obfuscated);
-                has_constants = true;
             }
         }
     }
-    has_constants
 }
 
 /// Obfuscates a constant expression. Returns `None` for one that depends on the run or on a variant.
@@ -156,44 +134,9 @@ mod tests {
     }
 
     #[test]
-    fn only_labs_with_constant_answers_are_rewritten() {
-        assert_eq!(obfuscate("tasks: [{checks: [{answer: {id: a, equals: etcd.term}}]}] # why"), None);
-        let list = obfuscate("tasks: [{checks: [{answer: {id: a, oneOf: [coredns, 53]}}]}]").unwrap();
-        assert!(!list.contains("coredns"), "{list}");
-        let text = "# yaml-language-server: $schema=x\n# three is right\ntasks: [{checks: [{answer: {id: a, equals: \"3\"}}]}]\n";
-        let packed = obfuscate(text).unwrap();
-        assert!(packed.starts_with("# yaml-language-server: $schema=x\ntasks:"), "{packed}");
-        assert!(!packed.contains("three"), "{packed}");
-    }
-
-    #[test]
-    fn a_rewritten_lab_keeps_its_other_values() {
-        let text = "variants: {v: {choice: [1.20]}}\nsetup: [{create: {manifest: {spec: [0400, no, 'no']}}}]\n\
-            tasks: [{checks: [{answer: {id: a, equals: '3'}}]}]";
-        let packed = parse_lab(&obfuscate(text).unwrap()).unwrap();
-        assert_eq!(packed["variants"]["v"]["choice"][0], "1.20");
-        assert_eq!(packed["setup"][0]["create"]["manifest"]["spec"], serde_json::json!([256, false, "no"]));
-    }
-
-    /// Otherwise, the grader would take all work for that of an earlier version of the lab.
-    #[test]
-    fn the_practice_lab_is_the_one_that_students_load() {
-        let load = |text: &str| {
-            let files = [("web/lab.yaml", text), ("web/README.md", "# Web\n\n{{task ask}}\n")];
-            let files = files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec()));
-            labkit_course::load_lab(&labkit_course::MemoryFiles(files.into()), "web").unwrap()
-        };
-        let text = r#"apiVersion: labkit.dev/v1
-kind: Lab
-metadata: {name: web}
-title: Web
-minutes: 5
-objectives: [Count.]
-cluster: {etcd: {members: 1}}
-variants: {size: {integer: [1, 9]}}
-tasks: [{id: ask, title: "Size ${size}", checks: [{id: sum, title: Sum, points: 1, answer: {equals: "1 + 2"}}]}]"#;
-        let handed_out = load(&obfuscate(text).unwrap()).lab;
-        assert_ne!(load(text).lab, handed_out);
-        assert_eq!(practice_lab(&load(text)), Some(handed_out));
+    fn a_list_of_answers_is_obfuscated() {
+        let mut lab = serde_json::json!({"tasks": [{"checks": [{"answer": {"oneOf": ["coredns", 53]}}]}]});
+        obfuscate(&mut lab);
+        assert!(!lab.to_string().contains("coredns"), "{lab}");
     }
 }

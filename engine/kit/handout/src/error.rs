@@ -19,8 +19,17 @@ pub enum HandoutError {
     Invalid(Vec<Diagnostic>),
     /// The copy does not load, because it needs a file that was left out.
     Incomplete(Vec<Diagnostic>),
+    /// The comments of a script or a manifest cannot be found, because it cannot be parsed.
+    Comments {
+        file: String,
+        first_line: String,
+    },
     /// The lab is itself the handout of an exam.
     NoChecks {
+        lab: String,
+    },
+    /// A copy for practice would have the checks of this exam.
+    ExamForPractice {
         lab: String,
     },
     /// No lab was named, and the course has these exams.
@@ -35,10 +44,20 @@ impl From<HandoutError> for Failure {
             HandoutError::Incomplete(problems) => Failure::diagnostics(problems).next(text!(
                 "a handout omits solution/, right/, wrong/ and backup files; move or rename the files that the lab needs"
             )),
+            HandoutError::Comments { file, first_line } => Failure::usage(text!(
+                "{file}: cannot remove the comments for students from the text that begins with `{first_line}`, because labkit cannot parse it"
+            ))
+            .next(text!("correct its syntax, or delete its comments")),
             HandoutError::NoChecks { lab: name } => {
                 let message = text!("this copy of {name} is an exam handout, which has no checks");
                 Failure::usage(message).next(text!(
                     "to take the exam, run labkit shell {name}; to grade it, pass the original course with --course"
+                ))
+            }
+            HandoutError::ExamForPractice { lab: name } => {
+                let message = text!("{name} is an exam, and a copy for practice would contain its checks and hints");
+                Failure::usage(message).next(text!(
+                    "run labkit pack {name} --exam; to let students practice with it, remove `exam` from its entry in course.yaml"
                 ))
             }
             HandoutError::SeveralExams(exams) => {

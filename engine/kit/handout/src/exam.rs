@@ -7,7 +7,7 @@ use labkit_text::{Text, text};
 use crate::error::HandoutError;
 
 /// Returns the reasons why a lab may not work as an exam.
-pub(crate) fn warnings(lab: &LabFolder, built_in_course: &dyn Files) -> Vec<Text> {
+pub fn exam_warnings(lab: &LabFolder, built_in_course: &dyn Files) -> Vec<Text> {
     let name = lab.name();
     let mut warnings = Vec::new();
     let built_in = load_lab_by_name(built_in_course, name).ok().flatten();
@@ -38,17 +38,6 @@ pub fn only_exam(course: &Course) -> Result<Option<String>, HandoutError> {
         return Err(HandoutError::SeveralExams(exams));
     }
     Ok(exams.pop())
-}
-
-/// Returns a warning for each exam among the labs of a copy for practice.
-pub(crate) fn disclosed(course: &Course, labs: &[&LabFolder]) -> Vec<Text> {
-    let included = names(course).filter(|name| labs.iter().any(|lab| lab.name() == *name));
-    let warning = |name: &str| {
-        text!(
-            "{name} is an exam, but this copy contains its checks and hints; for the exam itself, use --exam"
-        )
-    };
-    included.map(warning).collect()
 }
 
 fn names(course: &Course) -> impl Iterator<Item = &str> {

@@ -1,20 +1,36 @@
-//! Makes the copy of a course that students get. The book and the grader's sandboxes get such copies too.
+//! Decides what students may have of a course. Every way to students takes a [`StudentCourse`], and has no filter of its own.
 //!
-//! - [`pack()`] and [`copy_of_lab`]: the files of a [`Handout`].
-//! - `contents`: which files of a lab students need. `answers`: obfuscates the constant answers in `lab.yaml`.
+//! - `student_course`: [`StudentCourse`], a course of its own that is built by listing what goes in.
+//! - `copy`: collects its files. `lab_files`: the files that a lab's definition names.
+//! - `definition`: writes `lab.yaml` and its manifests from their parsed values.
+//! - `comments`: removes the author's comments from scripts and programs.
+//! - `answers`: obfuscates constant answers.
+//! - `page`: the students' copy of a page.
+//! - `mentions`: finds the files that a page names.
+//! - `drills`: the students' copy of the drills.
+//! - `single_lab`: one lab, for a browser or for the grader's sandbox.
 //! - `exam`: chooses the exam of a course, and warns about labs that are not suitable for one.
-//! - [`HandoutError`]: why there is no handout.
+//! - [`HandoutError`]: why there is no copy.
 //!
-//! Invariants: no copy has a solution, and every copy loads. Packing a course twice gives the same bytes. This crate opens
-//! no files.
+//! Invariants: a file is copied unchanged only if the lab hands it out. Every copy loads, and its labs have the versions of
+//! the originals. Copying a course twice gives the same bytes. This crate opens no files.
 
 mod answers;
-mod contents;
+mod comments;
+mod copy;
+mod definition;
+mod drills;
 mod error;
 mod exam;
-mod pack;
+mod lab_files;
+mod mentions;
+mod page;
+mod single_lab;
+mod student_course;
 
-pub use answers::practice_lab;
+pub use definition::{Handout, practice_lab};
 pub use error::HandoutError;
-pub use exam::{only_exam, require_checks};
-pub use pack::{Handout, Packed, copy_of_lab, pack};
+pub use exam::{exam_warnings, only_exam, require_checks};
+pub use page::PageFilter;
+pub use single_lab::{copy_of_lab, course_of_lab};
+pub use student_course::{Solutions, StudentCourse};

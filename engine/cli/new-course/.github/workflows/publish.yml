@@ -1,5 +1,5 @@
-# Tests the labs, and publishes the students' edition of the book on GitHub Pages. That edition has no solutions, but
-# this repository does, so keep the repository private.
+# Tests the labs, and publishes the students' edition of the book on GitHub Pages. That edition has only what
+# students may have, but this repository has everything, so keep the repository private.
 #
 # 1. If LABKIT_SOURCE below is empty, set it.
 # 2. In the repository's settings, under Pages, choose "GitHub Actions" as the source.
@@ -87,7 +87,7 @@ jobs:
         run: labkit lint
 
       - name: Build the students' edition
-        run: labkit book build --student --out "$RUNNER_TEMP/site"
+        run: labkit book build --out "$RUNNER_TEMP/site"
 
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:

@@ -1,6 +1,6 @@
 //! Decides who may use `labkit book serve`. Every user of this computer can reach its port, and so can every web site
-//! that is open in a browser here. The pages therefore require a local `Host` and `Origin`, and the running lab also
-//! requires the token from the printed address.
+//! that is open in a browser here. The pages therefore require a local `Host` and `Origin`. The running lab and the
+//! lecturer's book also require the token from the printed address.
 //!
 //! The page keeps the token in local storage. A cookie would also be sent to other users' servers on this computer.
 
@@ -12,6 +12,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use labkit_screen::Failure;
 use labkit_storage::files::cannot_read;
+use sha1::{Digest, Sha1};
 use warp::http::StatusCode;
 use warp::reject::Reject;
 use warp::{Filter, Rejection, Reply};
@@ -27,6 +28,11 @@ impl Token {
         let read = File::open(source).and_then(|mut file| file.read_exact(&mut bytes));
         read.map_err(|error| cannot_read(source, &error))?;
         Ok(Token(URL_SAFE_NO_PAD.encode(bytes)))
+    }
+
+    /// Derives a secret that does not reveal the token, because a projector shows the address of a page.
+    pub fn key_for_reading(&self) -> Token {
+        Token(format!("{:x}", Sha1::digest(&self.0)))
     }
 
     /// Refuses any other token. The time of the comparison does not depend on the position of a difference.

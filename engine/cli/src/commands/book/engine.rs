@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use labkit_book::Engine;
+use labkit_book::{Audience, Engine};
 use labkit_course::drills::{self, DrillExam, Drills};
 use labkit_course::translations::LOCALES;
 use labkit_course::{Files, files_below, is_of_solutions, load_drills};
-use labkit_course_files::OpenCourse;
-use labkit_handout::{Handout, Packed, pack};
+use labkit_handout::course_of_lab;
 use labkit_screen::Screen;
 use labkit_text::{Text, text};
 use serde::Serialize;
@@ -29,18 +28,14 @@ pub(super) fn missing_module() -> Text {
     )
 }
 
-/// Packs the course's labs without their solutions. A lab that does not load without them is left out with a warning.
-pub(super) fn with_labs(
-    screen: &Screen,
-    module: Vec<u8>,
-    source: &dyn Files,
-    course: &OpenCourse,
-    handout: Handout,
-) -> Engine {
+/// Packs the labs that the readers get. No lab needs its solutions in a browser; one that does is left out with a warning.
+pub(super) fn with_labs(screen: &Screen, module: Vec<u8>, audience: Audience<'_>) -> Engine {
+    let source = audience.files();
+    let course = audience.course();
     let mut labs = BTreeMap::new();
-    for (_, lab) in course.labs() {
+    for lab in course.labs.values() {
         let name = lab.name();
-        let Ok(Packed { files, .. }) = pack(source, &course.loaded, &[lab], handout) else {
+        let Ok(files) = course_of_lab(source, course, lab) else {
             screen.warn(text!("{name} will not run in a browser, because it cannot be packed; for the reason, run labkit pack --student {name}"));
             continue;
         };

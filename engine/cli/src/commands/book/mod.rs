@@ -4,53 +4,54 @@ mod access;
 mod earlier;
 mod edits;
 mod engine;
+mod input;
+mod lecturer;
 mod live;
 pub(super) mod module;
 mod relay;
+mod runs;
 mod serve;
 mod socket;
 mod source;
 
-use std::collections::BTreeMap;
 use std::io::{self, Read};
+use std::panic::resume_unwind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::{Args, Subcommand};
-use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
+use labkit_book::{Audience, BookError};
 use labkit_commands::help::examples;
 use labkit_commands::solutions::{self, SolutionSummary};
-use labkit_course::{LabEntry, LabFolder, LoadedCourse};
-use labkit_course_files::{OpenCourse, report_withheld, require_submissions};
-use labkit_handout::Handout;
-use labkit_lint::lint_languages;
-use labkit_replay::{GradeOptions, Grading, Keep};
+use labkit_course::LabEntry;
+use labkit_course_files::report_withheld;
+use labkit_handout::Solutions;
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::folder_failure;
-use labkit_text::{Language, text};
+use labkit_text::text;
 use serde::Serialize;
 
 use crate::arguments::Global;
 use crate::commands::grade::INTERRUPTED;
 use crate::commands::run::exit;
 use crate::progress_bar::Progress;
-use crate::{course, parallel};
-use source::Source;
+use input::{BookInput, by_lab, command_line};
+use runs::{RunCache, grade_solutions};
 
 #[derive(Debug, Subcommand)]
 pub enum BookCommand {
-    /// Grade the course and build its book.
+    /// Grade the course and build the students' book.
     ///
-    /// Grades each lab's reference solution and adds the results, diagrams and timelines from those runs to the book.
-    /// The book works offline.
-    #[command(after_help = examples(&["labkit book build --student --out ~/public/labkit"]))]
+    /// Grades each lab's reference solution and adds the diagrams and timelines from those runs to the book. The book has
+    /// no exams, unreleased labs or notes for lecturers, and has solutions only if course.yaml says so. It works offline.
+    #[command(after_help = examples(&["labkit book build --out ~/public/labkit", "labkit book build --lecturer"]))]
     Build(BookBuildArguments),
     /// Build the book and serve it on a local port.
     ///
-    /// You can then work on a lab in its page, which starts or continues the lab on this computer. This requires the
-    /// token in the printed address. When you save a file of your course, the book is built again and the page reloads.
+    /// The printed address has a token. With it, you see the lecturer's book, and can work on a lab in its page, which
+    /// starts or continues the lab on this computer. Without it, the server shows the students' book. When you save a file of your course, the book is built again and the page reloads.
     #[command(after_help = examples(&["labkit book serve --port 3000"]))]
     Serve(BookServeArguments),
     /// Act as an mdBook preprocessor, for `mdbook build book`.
@@ -58,22 +59,32 @@ pub enum BookCommand {
 }
 
 #[derive(Debug, Args)]
-pub struct BookBuildArguments {
+pub struct BookArguments {
     /// The folder to write the book to [default: target/book in a source checkout, otherwise labkit-book].
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// Leave out the answers, the solutions, the notes for lecturers, exams and unreleased labs. The pictures are kept.
+    /// Leave out the solutions and their results, even if the course shows them to students.
     #[arg(long = "student")]
-    pub for_students: bool,
+    pub without_solutions: bool,
     /// The engine with which labs run in the browser, as `./scripts/wasm build` writes it [default: the built-in one, if any].
     #[arg(long, value_name = "FILE")]
     pub engine: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]
+pub struct BookBuildArguments {
+    #[command(flatten)]
+    pub book: BookArguments,
+    /// Build the whole book, with solutions, exams, unreleased labs and notes. Its default folder is target/lecturer-book
+    /// or labkit-lecturer-book.
+    #[arg(long, conflicts_with = "without_solutions")]
+    pub lecturer: bool,
+}
+
+#[derive(Debug, Args)]
 pub struct BookServeArguments {
     #[command(flatten)]
-    pub build: BookBuildArguments,
+    pub book: BookArguments,
     /// Port to listen on (127.0.0.1 only). Use 0 to pick a free port.
     #[arg(long, value_name = "PORT", default_value_t = 3000)]
     pub port: u16,
@@ -81,6 +92,9 @@ pub struct BookServeArguments {
 
 #[derive(Debug, Args)]
 pub struct BookPreprocessArguments {
+    /// Build the whole book, with solutions, exams, unreleased labs and notes.
+    #[arg(long)]
+    pub lecturer: bool,
     #[command(subcommand)]
     pub question: Option<PreprocessQuestion>,
 }
@@ -92,27 +106,40 @@ pub enum PreprocessQuestion {
     Supports { renderer: String },
 }
 
-/// Seed of the runs that the book shows.
-const SEED: u64 = 1;
-
 pub fn run(screen: &Screen, global: &Global, command: BookCommand) -> Outcome {
     match command {
-        BookCommand::Build(arguments) => {
-            let built = build(screen, global, &arguments, &mut RunCache::new(), &hold_interrupts)?;
-            built.show(screen);
-            if !built.has_engine && !screen.json {
-                screen.print_prose(engine::missing_module());
-            }
-            Ok(built.invalid.map_or_else(|| exit(&built.reports), |failure| failure.exit))
-        }
+        BookCommand::Build(arguments) => build_once(screen, global, &arguments),
         BookCommand::Serve(arguments) => serve::run(screen, global, &arguments),
         BookCommand::Preprocess(arguments) => match arguments.question {
             Some(PreprocessQuestion::Supports { renderer }) => {
                 Ok(if labkit_book::supports(&renderer) { Exit::Passed } else { Exit::Failed })
             }
-            None => preprocess(screen, global),
+            None => preprocess(screen, global, &arguments),
         },
     }
+}
+
+fn build_once(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Outcome {
+    let books = if arguments.lecturer {
+        Books::Lecturer
+    } else if arguments.book.without_solutions {
+        Books::Students(Solutions::Never)
+    } else {
+        Books::Students(Solutions::AsDeclared)
+    };
+    let built = build(screen, global, &arguments.book, books, &mut RunCache::new(), &hold_interrupts)?;
+    built.show(screen);
+    if !screen.json {
+        screen.print_prose(if arguments.lecturer {
+            text!("It has everything that students do not get, so keep it private.")
+        } else {
+            text!("It is the students' book. For the whole one, run labkit book build --lecturer.")
+        });
+        if !built.has_engine {
+            screen.print_prose(engine::missing_module());
+        }
+    }
+    Ok(built.invalid.map_or_else(|| exit(&built.reports), |failure| failure.exit))
 }
 
 /// A book that has been written.
@@ -130,129 +157,69 @@ struct BuiltBook {
     invalid: Option<Failure>,
 }
 
-/// The runs of the solutions by lab, which a later build reuses.
-type RunCache = BTreeMap<String, CachedRun>;
-
-struct CachedRun {
-    /// The lab as it was graded.
-    lab: LabFolder,
-    run: ReferenceRun,
+/// The books that a command writes.
+#[derive(Clone, Copy)]
+enum Books<'a> {
+    Students(Solutions),
+    Lecturer,
+    /// The students' book, and the lecturer's in this further folder.
+    Both(&'a Path),
 }
 
-impl CachedRun {
-    fn is_valid_for(&self, lab: &LabFolder) -> bool {
-        self.lab.digest() == lab.digest() && self.lab.solution == lab.solution
-    }
-}
-
-/// Grades the solutions that are not in the cache, and writes the book. `hold_interrupts` is called before the first write.
+/// Grades the solutions that are not in the cache, and writes the books. `hold_interrupts` is called before the first write.
 fn build(
     screen: &Screen,
     global: &Global,
-    arguments: &BookBuildArguments,
+    arguments: &BookArguments,
+    books: Books<'_>,
     cache: &mut RunCache,
     hold_interrupts: &dyn Fn() -> Result<Arc<AtomicBool>, Failure>,
 ) -> Result<BuiltBook, Failure> {
     let module = module::find(arguments.engine.as_deref())?;
-    let course = course::open(global)?;
-    let invalid = require_submissions(course.loaded.labs.values(), is_shown).err();
-    let source = Source::find(screen, global)?;
-    let pages = source.pages()?;
-    for warning in lint_languages(source.files.as_ref(), &course.loaded) {
-        screen.warn(warning);
-    }
-    let (course, withheld) =
-        if arguments.for_students { course.for_students()? } else { (course, Vec::new()) };
-    // The book leaves out drills that do not load, so report their problems here.
-    course::drills(global)?;
-    let handout = if arguments.for_students { Handout::Practice } else { Handout::WithAnswers };
-    let engine =
-        module.map(|module| engine::with_labs(screen, module, source.files.as_ref(), &course, handout));
-    let has_engine = engine.is_some();
+    let input = BookInput::load(screen, global)?;
+    let copy = match books {
+        Books::Students(solutions) => Some(input.for_students(solutions)?),
+        Books::Both(_) => Some(input.for_students(Solutions::AsDeclared)?),
+        Books::Lecturer => None,
+    };
+    let whole = Audience::Lecturer(input.whole());
+    let audience = copy.as_ref().map_or(whole, Audience::Students);
+    let has_engine = module.is_some();
     if !has_engine && !screen.json {
         screen.warn(text!("labs will run in this book only with labkit book serve; to add the engine for browsers, run ./scripts/install in labkit's repository"));
     }
-    let runs = grade_solutions(screen, &course, cache);
-    let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
+    let labs = input.labs_of(if let Books::Both(_) = books { whole } else { audience });
+    let names = labs.iter().map(|(_, lab)| lab.name().to_owned()).collect();
+    let runs = grade_solutions(screen, labs, cache);
+    let default_out = if copy.is_some() { &input.source.out } else { &input.source.lecturer_out };
+    let out = arguments.out.as_ref().unwrap_or(default_out);
     let interrupted = hold_interrupts()?;
-    earlier::convert(screen, &out)?;
+    earlier::convert(screen, out)?;
     let progress = Progress::spinning(screen);
     progress.set_message(text!("writing the book"));
-    let built = labkit_book::build(BuildOptions {
-        root: source.root.clone(),
-        out,
-        course: &course.loaded,
-        files: source.files.as_ref(),
-        pages,
-        engine,
-        audience: if arguments.for_students { Audience::Students } else { Audience::Everyone },
-        runs: by_lab(&runs),
-        program: &|language| command_line(screen, language),
-    });
+    let writer = input.writer(screen, module.as_deref(), &runs);
+    let built = match (books, &copy) {
+        (Books::Both(folder), Some(copy)) => std::thread::scope(|scope| {
+            let for_students = scope.spawn(|| writer.write(Audience::Students(copy), out));
+            let for_lecturer = writer.write(whole, folder);
+            for_lecturer.and(for_students.join().unwrap_or_else(|panic| resume_unwind(panic)))
+        }),
+        _ => writer.write(audience, out),
+    };
     drop(progress);
     if interrupted.load(Ordering::Relaxed) {
         // The folder contains a complete book: the new one, or the previous one.
         std::process::exit(INTERRUPTED);
     }
-    let reports = runs.into_iter().map(|run| run.report).collect();
-    let labs = course.labs().map(|(_, lab)| lab.name().to_owned()).collect();
     Ok(BuiltBook {
         index: built.map_err(failure)?,
         has_engine,
-        reports,
-        labs,
-        withheld,
+        reports: runs.into_iter().map(|run| run.report).collect(),
+        labs: names,
+        withheld: if copy.is_some() { input.withheld() } else { Vec::new() },
         interrupted,
-        invalid,
+        invalid: input.require_submissions().err(),
     })
-}
-
-/// Whether the book shows one of a lab's own submissions.
-fn is_shown(name: &str) -> bool {
-    matches!(name, "start" | "solution")
-}
-
-/// Returns the run of each lab's reference solution, and grades those that are not in the cache.
-fn grade_solutions(screen: &Screen, course: &OpenCourse, cache: &mut RunCache) -> Vec<ReferenceRun> {
-    // A student's copy and a draft have no solution, so their pages show no run.
-    let has_solution = |lab: &LabFolder| !lab.is_students_copy && !lab.invalid.contains_key("solution");
-    let labs: Vec<_> = course.labs().filter(|(_, lab)| has_solution(lab)).collect();
-    let is_cached = |lab: &LabFolder| cache.get(lab.name()).is_some_and(|cached| cached.is_valid_for(lab));
-    let outdated: Vec<_> = labs.iter().copied().filter(|(_, lab)| !is_cached(lab)).collect();
-    let progress = Progress::of_steps(screen, outdated.len() as u64);
-    let jobs = outdated.into_iter().inspect(|(number, lab)| {
-        progress.set_message(format!("{number} {}", lab.lab.title.for_language(screen.language)));
-    });
-    cache.extend(parallel::map(jobs, |(_, lab)| {
-        let run = grade_solution(lab);
-        progress.step();
-        (lab.name().to_owned(), CachedRun { lab: lab.clone(), run })
-    }));
-    labs.iter().map(|(_, lab)| cache[lab.name()].run.clone()).collect()
-}
-
-fn grade_solution(lab: &LabFolder) -> ReferenceRun {
-    let options = GradeOptions {
-        seed: SEED,
-        trusted: true,
-        submission: "solution".to_owned(),
-        reveal_answers: true,
-        live_seeds_only: false,
-        skips_timeline: false,
-        student: None,
-    };
-    let (report, excerpt) =
-        Grading::of(lab, &lab.solution, &options).run(Keep::Picture).into_excerpt(lab, &options);
-    ReferenceRun { report, excerpt: excerpt.into() }
-}
-
-/// Returns labkit's command line in a language, from which the book generates its reference pages.
-fn command_line(screen: &Screen, language: Language) -> clap::Command {
-    super::clap_command(&Screen::new(screen.terminal.clone(), language))
-}
-
-fn by_lab(runs: &[ReferenceRun]) -> BTreeMap<String, ReferenceRun> {
-    runs.iter().map(|run| (run.report.lab.clone(), run.clone())).collect()
 }
 
 /// Defers Ctrl-C and SIGTERM until the book is written, so that no half-written book remains.
@@ -307,7 +274,7 @@ impl BuiltBook {
 }
 
 /// Completes the book that mdBook sends on stdin.
-fn preprocess(screen: &Screen, global: &Global) -> Outcome {
+fn preprocess(screen: &Screen, global: &Global, arguments: &BookPreprocessArguments) -> Outcome {
     let mut input = String::new();
     io::stdin()
         .read_to_string(&mut input)
@@ -321,11 +288,12 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let course_beside_book =
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
     let global = Global { course: global.course.clone().or(course_beside_book), ..global.clone() };
-    let course = course::open(&global)?;
-    require_submissions(course.loaded.labs.values(), is_shown)?;
-    let runs = grade_solutions(&screen.with_json(true), &course, &mut RunCache::new());
-    let loaded: &LoadedCourse = &course.loaded;
+    let book = BookInput::load(screen, &global)?;
+    book.require_submissions()?;
+    let copy = if arguments.lecturer { None } else { Some(book.for_students(Solutions::AsDeclared)?) };
+    let audience = copy.as_ref().map_or(Audience::Lecturer(book.whole()), Audience::Students);
+    let runs = grade_solutions(&screen.with_json(true), book.labs_of(audience), &mut RunCache::new());
     let program = |language| command_line(screen, language);
-    screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&runs), &program).map_err(failure)?);
+    screen.print(&labkit_book::preprocess(&input, audience, &by_lab(&runs), &program).map_err(failure)?);
     Ok(Exit::Passed)
 }

@@ -1,21 +1,25 @@
 //! `labkit book serve`: serves the book on a local port, and keeps it up to date.
 
+use std::fs::Permissions;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_course_files::Stamp;
+use labkit_handout::Solutions;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::cannot_read;
+use labkit_storage::files::{cannot_create, cannot_read};
 use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
 
 use super::edits::{self, ServedBook, SharedBook};
 use super::{
-    BookBuildArguments, BookServeArguments, RunCache, access, build, hold_interrupts, live, relay, socket,
+    BookArguments, BookServeArguments, Books, RunCache, access, build, hold_interrupts, lecturer, live,
+    relay, socket,
 };
 use crate::arguments::Global;
 use crate::control::block_on;
@@ -29,23 +33,35 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArgumen
     let global = &Global { course: course.clone(), ..global.clone() };
     let watched = course.map(|folder| (Stamp::of(&folder), folder));
     let mut runs = RunCache::new();
-    let built = build(screen, global, &arguments.build, &mut runs, &hold_interrupts)?;
+    // Keep the lecturer's book in a folder that only this user can read, and that nobody publishes.
+    let private = tempfile::Builder::new()
+        .prefix("labkit-lecturer-")
+        .permissions(Permissions::from_mode(0o700))
+        .tempdir();
+    let private = private.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
+    let lecturer_folder = (!arguments.book.without_solutions).then(|| private.path().join("book"));
+    let books = lecturer_folder.as_deref().map_or(Books::Students(Solutions::Never), Books::Both);
+    let built = build(screen, global, &arguments.book, books, &mut runs, &hold_interrupts)?;
     built.show(screen);
     let folder = built.index.parent().unwrap_or(Path::new("."));
     // An absolute path is necessary because `with_socket_path` may change the current directory.
     let folder = std::path::absolute(folder).map_err(|error| cannot_read(folder, &error))?;
     let served = ServedBook { number: 0, labs: built.labs.clone(), problem: built.invalid.clone() };
     let book = SharedBook::new(served.into());
-    let rebuild_arguments = BookBuildArguments {
-        out: Some(folder.clone()),
-        engine: arguments.build.engine.clone(),
-        ..arguments.build
-    };
+    let rebuild_arguments =
+        BookArguments { out: Some(folder.clone()), engine: arguments.book.engine.clone(), ..arguments.book };
     let interrupted = &built.interrupted;
-    let site = Site { global, listener, folder, book: book.clone(), follows_edits: watched.is_some() };
+    let site = Site {
+        global,
+        listener,
+        folder,
+        lecturer_folder: lecturer_folder.clone(),
+        book: book.clone(),
+        follows_edits: watched.is_some(),
+    };
     std::thread::scope(|scope| {
         if let Some((stamp, course)) = watched {
-            let build = || build_again(screen, global, &rebuild_arguments, &mut runs, &book);
+            let build = || build_again(screen, global, &rebuild_arguments, books, &mut runs, &book);
             scope.spawn(move || edits::follow(course, stamp, || interrupted.load(Ordering::Relaxed), build));
         }
         let outcome = serve_site(screen, site, interrupted);
@@ -69,11 +85,12 @@ fn bind(port: u16) -> Result<std::net::TcpListener, Failure> {
 fn build_again(
     screen: &Screen,
     global: &Global,
-    arguments: &BookBuildArguments,
+    arguments: &BookArguments,
+    books: Books<'_>,
     runs: &mut RunCache,
     book: &SharedBook,
 ) {
-    let built = build(&screen.with_json(true), global, arguments, runs, &|| Ok(Arc::default()));
+    let built = build(&screen.with_json(true), global, arguments, books, runs, &|| Ok(Arc::default()));
     let mut book = book.lock();
     match built {
         Ok(built) => *book = ServedBook { number: book.number + 1, labs: built.labs, problem: built.invalid },
@@ -89,13 +106,14 @@ struct Site<'a> {
     global: &'a Global,
     listener: std::net::TcpListener,
     folder: PathBuf,
+    lecturer_folder: Option<PathBuf>,
     book: SharedBook,
     follows_edits: bool,
 }
 
 /// Serves the book and its labs until Ctrl-C or SIGTERM.
 fn serve_site(screen: &Screen, site: Site<'_>, has_signal: &AtomicBool) -> Outcome {
-    let Site { global, listener, folder, book, follows_edits } = site;
+    let Site { global, listener, folder, lecturer_folder, book, follows_edits } = site;
     let token = access::Token::generate()?;
     block_on(async {
         let listener = tokio::net::TcpListener::from_std(listener);
@@ -103,7 +121,7 @@ fn serve_site(screen: &Screen, site: Site<'_>, has_signal: &AtomicBool) -> Outco
         let listener = listener.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
         screen.print_prose(text!(
-            "Do not share this address: its token gives full access to your labs and your answers."
+            "Do not share this address: its token gives full access to your labs, and shows what students do not get."
         ));
         let url = screen.paint(Style::Cyan, format!("http://{address}/#token={}", token.0));
         screen.print(text!("Serving {url} (press Ctrl-C to stop)"));
@@ -111,8 +129,8 @@ fn serve_site(screen: &Screen, site: Site<'_>, has_signal: &AtomicBool) -> Outco
         let name = warp::reply::with::header("server", "labkit");
         let labs = socket::route(token.clone(), relay::Labs { global: global.clone(), book: book.clone() });
         let edits = edits::route(token.clone(), follows_edits.then_some(book));
-        let routes =
-            access::same_origin().and(labs.or(live::events(token)).or(edits).or(labkit_class::site(folder)));
+        let pages = lecturer::routes(token.clone(), lecturer_folder).or(labkit_class::site(folder));
+        let routes = access::same_origin().and(labs.or(live::events(token)).or(edits).or(pages));
         // A browser must not mix the scripts of this book with those of an earlier one at the same address.
         let revalidate = warp::reply::with::header("cache-control", "no-cache");
         let routes = routes.recover(access::explain).with(name).with(revalidate);

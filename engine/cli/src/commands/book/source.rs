@@ -17,8 +17,10 @@ use crate::course;
 /// The chapters and other input of the book.
 pub(super) struct Source {
     pub root: PathBuf,
-    /// Default output folder.
+    /// The default folder of the students' book.
     pub out: PathBuf,
+    /// The default folder of the lecturer's book. It is another one, because that of the students' book may be published.
+    pub lecturer_out: PathBuf,
     pub files: Box<dyn Files>,
     /// The folder of a course without a `book/` of its own.
     course_without_book: Option<PathBuf>,
@@ -38,12 +40,28 @@ impl Source {
             let unpacked = unpack()?;
             let root = unpacked.path().to_owned();
             let out = PathBuf::from("labkit-book");
-            return Ok(Source { root, out, files, course_without_book: course, _unpacked: Some(unpacked) });
+            let lecturer_out = PathBuf::from("labkit-lecturer-book");
+            return Ok(Source {
+                root,
+                out,
+                lecturer_out,
+                files,
+                course_without_book: course,
+                _unpacked: Some(unpacked),
+            });
         };
         let book = checkout.join("book");
         let out = checkout.join("target/book");
+        let lecturer_out = checkout.join("target/lecturer-book");
         if labkit_book::has_theme(&book) {
-            return Ok(Source { root: book, out, files, course_without_book: None, _unpacked: None });
+            return Ok(Source {
+                root: book,
+                out,
+                lecturer_out,
+                files,
+                course_without_book: None,
+                _unpacked: None,
+            });
         }
         let shown = book.display();
         screen.warn(text!("{shown} does not have the theme of this version of labkit, so its chapters are built with labkit's own theme and book.toml"));
@@ -55,6 +73,7 @@ impl Source {
         Ok(Source {
             root: unpacked.path().to_owned(),
             out,
+            lecturer_out,
             files,
             course_without_book: None,
             _unpacked: Some(unpacked),

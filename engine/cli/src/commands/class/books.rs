@@ -9,17 +9,20 @@ use std::process::{Command, Output, Stdio};
 
 use labkit_class::Folder;
 use labkit_course::{Files, LabEntry, files_below};
-use labkit_course_files::{FolderFiles, OpenCourse, course_files};
+use labkit_course_files::{OpenCourse, course_files};
 use labkit_files::NewFolder;
+use labkit_handout::StudentCourse;
 use labkit_screen::{Exit, Failure, Screen};
 use labkit_sim::seed::fnv1a;
-use labkit_storage::files::{cannot_write, executable};
+use labkit_storage::files::{cannot_write, create_files, executable};
+use labkit_storage::real_time;
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use crate::arguments::Global;
+use crate::commands::pack::handout_files;
 use crate::course;
 use crate::progress_bar::Progress;
 
@@ -63,7 +66,7 @@ pub fn check_output(output: io::Result<Output>) -> Result<(), Text> {
     }
 }
 
-/// Builds the books of a class by running labkit in child processes.
+/// Builds the books of a class by running labkit in child processes, and packs its handouts.
 pub struct Books {
     pub labkit: Labkit,
     pub folder: Folder,
@@ -101,30 +104,30 @@ impl Books {
         let exams = site.join("exams");
         fs::create_dir_all(&exams).map_err(unwritable)?;
         let language = screen.language;
-        let handouts = tempfile::tempdir_in(site).map_err(unwritable)?;
-        let practice = handouts.path().join(".practice");
+        let source = course_files(labkit.course.as_deref());
         self.build_book(labkit.with_course(), language, &book)?;
-        write_handout(labkit.with_course(), language, &["--student"], &practice)?;
-        zip_folder(&practice, &book.join("class/handout.zip")).map_err(unwritable)?;
+        let practice = StudentCourse::released(source.as_ref(), &course.loaded, real_time::date())?;
+        write_zip(&practice, &book.join("class/handout.zip")).map_err(unwritable)?;
         for exam in course.loaded.course.entries().filter(|entry| entry.exam).map(LabEntry::name) {
-            let handout = handouts.path().join(exam);
+            let handout = StudentCourse::exam(source.as_ref(), &course.loaded, &[course.lab(exam)?], None)?;
+            let folder = tempfile::tempdir_in(site).map_err(unwritable)?;
+            create_files(folder.path(), &handout_files(&handout))?;
             let book = exams.join(exam);
-            write_handout(labkit.with_course(), language, &["--exam", exam], &handout)?;
-            self.build_book(labkit.with(Some(&handout.join("labs"))), language, &book)?;
-            zip_folder(&handout, &book.join("handout.zip")).map_err(unwritable)?;
+            self.build_book(labkit.with(Some(&folder.path().join("labs"))), language, &book)?;
+            write_zip(&handout, &book.join("handout.zip")).map_err(unwritable)?;
         }
         Ok(())
     }
 
     fn build_book(&self, mut labkit: Command, language: Language, out: &Path) -> Result<(), Failure> {
-        labkit.args(["--lang", language.code(), "book", "build", "--student", "--out"]).arg(out);
+        labkit.args(["--lang", language.code(), "book", "build", "--out"]).arg(out);
         if let Some(engine) = &self.engine {
             labkit.arg("--engine").arg(engine);
         }
         check_output(labkit.output()).map_err(Failure::usage)
     }
 
-    /// Returns a digest of the course's files, and of which labs are released now.
+    /// Returns a digest of the course's files, and of what students get now.
     pub fn edition(&self, course: &OpenCourse) -> String {
         let mut inputs = Vec::new();
         // The built-in course changes only with labkit.
@@ -134,22 +137,12 @@ impl Books {
                 inputs.extend(fnv1a(&bytes).to_le_bytes());
             }
         }
-        let now = labkit_storage::real_time::date();
-        inputs.extend(course.loaded.course.entries().map(|entry| u8::from(entry.is_withheld(now))));
+        let now = real_time::date();
+        let listed = &course.loaded.course;
+        inputs.extend(listed.entries().map(|entry| listed.availability(entry, now) as u8));
         inputs.extend(Release::current().to_string().into_bytes());
         format!("{:016x}", fnv1a(&inputs))
     }
-}
-
-/// Runs `labkit pack` with these options.
-fn write_handout(
-    mut labkit: Command,
-    language: Language,
-    options: &[&str],
-    out: &Path,
-) -> Result<(), Failure> {
-    labkit.args(["--lang", language.code(), "pack"]).args(options).arg("--out").arg(out);
-    check_output(labkit.output()).map_err(Failure::usage)
 }
 
 /// Returns the files of the labs and the pages. Others do not count, because the class's folder may be inside the course's.
@@ -178,11 +171,13 @@ fn is_for_the_book(name: &str, bytes: &[u8]) -> bool {
     ENDINGS_OF_PAGES.contains(&ending.as_str()) && !name.starts_with('.') && !is_policy
 }
 
-fn zip_folder(folder: &Path, out: &Path) -> io::Result<()> {
+/// Leaves out hidden files, because `labkit join` refuses them.
+fn write_zip(handout: &StudentCourse, out: &Path) -> io::Result<()> {
     fs::create_dir_all(out.parent().unwrap_or(out))?;
     let mut zip = ZipWriter::new(File::create(out)?);
-    for (path, bytes) in files_below(&FolderFiles::new(folder), "").0 {
-        zip.start_file(path, SimpleFileOptions::default())?;
+    let is_hidden = |path: &Path| path.iter().any(|name| name.as_encoded_bytes().starts_with(b"."));
+    for (path, bytes) in handout_files(handout).into_iter().filter(|(path, _)| !is_hidden(path)) {
+        zip.start_file_from_path(path, SimpleFileOptions::default())?;
         io::Write::write_all(&mut zip, &bytes)?;
     }
     Ok(zip.finish().map(drop)?)

@@ -116,7 +116,8 @@ fn class_course(course: &OpenCourse, edition: &str) -> Course {
             known: KnownLab::new(number, lab),
             lab: lab.with_placeholders().lab,
             is_exam: entry.is_some_and(|entry| entry.exam),
-            is_withheld: entry.is_some_and(|entry| entry.is_withheld(now)),
+            is_withheld: entry
+                .is_some_and(|entry| course.loaded.course.availability(entry, now).is_withheld()),
         })
     });
     Course { title: course.loaded.course.title.clone(), edition: edition.to_owned(), labs: labs.collect() }

@@ -11,7 +11,7 @@ use labkit_storage::files::folder_failure;
 use labkit_text::{Text, text};
 use serde::Serialize;
 
-use crate::commands::course_file::add_to_its_course;
+use crate::commands::course_file::{Withheld, add_to_its_course};
 use crate::commands::schema::schema;
 
 #[derive(Serialize)]
@@ -71,6 +71,9 @@ pub(super) fn write(
         screen.print_json(&DraftJson { folder, files: written, session, tasks, warnings: notes });
     } else {
         print(screen, draft, folder, &notes);
+        if session.is_some() {
+            screen.print_prose(Withheld::UntilReleased.explain());
+        }
     }
     Ok(update.base)
 }

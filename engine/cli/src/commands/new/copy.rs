@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use labkit_course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, renamed_copy};
+use labkit_course::{Availability, BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, renamed_copy};
 use labkit_course_files::{FolderFiles, as_path, built_in_course, course_above, read_lab};
 use labkit_draft::template::update_schema_line;
 use labkit_files::Files;
@@ -26,6 +26,13 @@ pub fn files(
         files.insert(path.into(), bytes);
     }
     Ok(files)
+}
+
+/// Whether the `copy` of a lab is an exam: the course lists its `original` as one, or it has the settings of one.
+pub fn is_exam(global: &Global, original: &str, copy: &Path) -> bool {
+    let is_listed = course::find(global, original.trim_start_matches(BUILT_IN_PREFIX))
+        .is_ok_and(|lab| lab.availability() == Availability::Exam);
+    is_listed || read_lab(copy).is_ok_and(|lab| lab.lab.is_written_as_exam())
 }
 
 /// Returns the files of the lab that `word` names, renamed for the path `to`.

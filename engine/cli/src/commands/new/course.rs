@@ -13,11 +13,15 @@ use serde::Serialize;
 use super::template::fill;
 use super::{LAB, new_folder, steps, write};
 use crate::commands::schema;
+use crate::random::random_seed;
 
 static COURSE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-course");
 
 /// Name of the course's first lab.
 const FIRST_LAB: &str = "two-replicas";
+
+/// The number of endings that a course's id can have.
+const ID_SUFFIXES: u64 = 1 << 24;
 
 /// Where the course's workflow gets this release of labkit. Empty if `Cargo.toml` names no repository.
 const SOURCE: &str = if env!("CARGO_PKG_REPOSITORY").is_empty() {
@@ -49,8 +53,11 @@ pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     let language = screen.language.closest(Language::built_in()).unwrap_or_default();
     let folder = new_folder("course", name, arguments.dir.as_deref())?;
     let absolute_folder = std::path::absolute(&folder).map_err(|error| cannot_read(&folder, &error))?;
+    // Students' work is stored under the id, so two courses of the same name must not share it.
+    let id = format!("{name}-{:06x}", random_seed().0 % ID_SUFFIXES);
     let values = TemplateValues {
         names: &[
+            ("@@ID@@", &id),
             ("@@NAME@@: two replicas", "Two replicas"),
             ("@@NAME@@: 레플리카 두 개", "레플리카 두 개"),
             ("@@LAB@@", FIRST_LAB),

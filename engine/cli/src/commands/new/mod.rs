@@ -22,7 +22,7 @@ use labkit_storage::files::{cannot_read, create_files};
 use labkit_text::{Language, Text, text};
 use serde::Serialize;
 
-use super::course_file::add_to_course;
+use super::course_file::{Withheld, add_to_course};
 use super::draft::{self, DraftArguments};
 use super::schema::nearest;
 use crate::arguments::Global;
@@ -40,7 +40,8 @@ pub enum NewCommand {
     /// Create a lab: from a demonstration, from a model solution, or from an example.
     ///
     /// With --demonstrate or --solution, labkit writes the setup, the checks and a page. Otherwise, it creates a small
-    /// working lab, in which you can change one thing at a time. Inside a course, the lab is added to course.yaml.
+    /// working lab, in which you can change one thing at a time. Inside a course, the lab is added to course.yaml,
+    /// and withheld from students until you release it.
     #[command(after_help = examples(&[
         "labkit new lab wrong-port --demonstrate",
         "labkit new lab guestbook --solution model/ --instructions assignment.md",
@@ -130,7 +131,9 @@ pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Out
         return Err(Failure::usage(text!("--cluster needs --demonstrate or --solution")));
     }
     let written = write_lab(global, arguments, &folder)?;
-    let place = add_to_enclosing_course(&folder)?;
+    let is_exam = arguments.from.as_ref().is_some_and(|original| copy::is_exam(global, original, &folder));
+    let withheld = if is_exam { Withheld::AsExam } else { Withheld::UntilReleased };
+    let place = add_to_enclosing_course(&folder, withheld)?;
     if screen.json {
         let session = place.as_ref().and_then(|place| place.session.as_deref());
         screen.print_json(&JsonOutput { lab: name, folder: &folder, files: &written, session });
@@ -139,6 +142,9 @@ pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Out
     print_next_steps(screen, &folder, &written);
     screen.print("");
     screen.print_prose(describe_place(place.as_ref()));
+    if place.is_some_and(|place| place.session.is_some()) {
+        screen.print_prose(withheld.explain());
+    }
     screen.print_prose(text!("Run labkit schema to generate the schemas for autocompletion in your editor."));
     Ok(Exit::Passed)
 }
@@ -174,12 +180,12 @@ fn write(folder: &Path, files: &Files) -> Result<Vec<PathBuf>, Failure> {
 }
 
 /// Adds a lab to `course.yaml`, if its folder is inside a course.
-fn add_to_enclosing_course(folder: &Path) -> Result<Option<PlaceInCourse>, Failure> {
+fn add_to_enclosing_course(folder: &Path, withheld: Withheld) -> Result<Option<PlaceInCourse>, Failure> {
     let lab = folder.canonicalize().map_err(|error| cannot_read(folder, &error))?;
     let Some(course) = course_above(&lab) else { return Ok(None) };
     let Ok(path) = lab.strip_prefix(&course) else { return Ok(None) };
     let course_file = course.join("course.yaml");
-    let session = add_to_course(&course_file, path);
+    let session = add_to_course(&course_file, path, withheld);
     Ok(Some(PlaceInCourse { course_file, path: path.to_owned(), session }))
 }
 

@@ -10,7 +10,7 @@ use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_text::{Text, text};
 use serde::Serialize;
 
-use crate::commands::course_file::add_to_its_course;
+use crate::commands::course_file::{Withheld, add_to_its_course};
 use crate::commands::schema::schema;
 use crate::progress_bar::Progress;
 
@@ -51,6 +51,9 @@ pub(super) fn import(screen: &Screen, name: &str, folder: &Path, source: &Path) 
         screen.print_json(&ImportJson { lab: name, folder, files, session, tasks, gaps, warnings });
     } else {
         print_next_steps(screen, folder, &imported);
+        if session.is_some() {
+            screen.print_prose(Withheld::UntilReleased.explain());
+        }
     }
     Ok(Exit::Passed)
 }

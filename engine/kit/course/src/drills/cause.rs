@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use labkit_steps::Step;
 use labkit_text::Text;
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use crate::lab::ApiVersion;
 
 /// One way to break the application of the drills, with its repair.
-#[derive(Debug, Clone, PartialEq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Cause {
     pub api_version: ApiVersion,
@@ -34,7 +34,8 @@ pub struct Cause {
     #[serde(rename = "break")]
     #[schemars(length(min = 1))]
     pub breaking: Vec<Step>,
-    /// The steps that repair it.
+    /// The steps that repair it. Only a copy for students has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(min = 1))]
     pub repair: Vec<Step>,
     /// Other repairs, by name. Each must earn all points.
@@ -61,7 +62,7 @@ impl Cause {
 }
 
 /// `Cause`, the kind of this file.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum CauseKind {
     Cause,
 }

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use labkit_text::Text;
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use crate::lab::ApiVersion;
 
 /// The practice exam of `labkit drill --exam`.
-#[derive(Debug, Clone, PartialEq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct DrillExam {
     pub api_version: ApiVersion,
@@ -31,13 +31,13 @@ pub struct DrillExam {
 }
 
 /// `DrillExam`, the kind of this file.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum DrillExamKind {
     DrillExam,
 }
 
 /// A part of the exam's curriculum.
-#[derive(Debug, Clone, PartialEq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Domain {
     pub title: Text,

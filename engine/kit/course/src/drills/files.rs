@@ -16,11 +16,10 @@ impl Drill<'_> {
         let name = self.name();
         let start = Submission::new(&name);
         let steps = self.in_order_of_repair().flat_map(|cause| cause.repair.clone()).collect();
-        let documents = [
-            ("lab.yaml", self.lab()),
-            ("start/submission.yaml", json!(start)),
-            ("solution/submission.yaml", json!(Submission { steps, ..start })),
-        ];
+        let mut documents = vec![("lab.yaml", self.lab()), ("start/submission.yaml", json!(start))];
+        if self.in_order_of_repair().all(|cause| !cause.repair.is_empty()) {
+            documents.push(("solution/submission.yaml", json!(Submission { steps, ..start })));
+        }
         let mut files = BTreeMap::new();
         for (language, page) in &self.catalogue.readme {
             files.insert(join(&name, &language.markdown_file("README")), page.clone().into_bytes());

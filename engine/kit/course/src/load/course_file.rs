@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use labkit_notation::document::{Document, Part};
-use serde_json::Value;
+use labkit_notation::document::{Document, Part, to_flow_yaml};
+use serde_json::{Value, json};
 
 use crate::course::{Course, LabEntry};
 
@@ -15,15 +15,15 @@ pub struct EditedCourse {
     pub session: String,
 }
 
-/// Adds the lab in `folder` to the text of `course.yaml`. It goes into the last session with a lab in the same parent
+/// Adds a lab to the text of `course.yaml`. It goes into the last session with a lab in the same parent
 /// folder, else into the last one of the course. Returns `None` if the file is not a valid course, or has a lab of this
 /// name.
-pub fn add_lab_to_course(text: &str, folder: &str) -> Option<EditedCourse> {
+pub fn add_lab_to_course(text: &str, new: &LabEntry) -> Option<EditedCourse> {
     let (mark, text) = text.strip_prefix('\u{feff}').map_or(("", text), |text| ("\u{feff}", text));
     let document = Document::parse("course.yaml", text).ok()?;
     let mut expected = document.value();
     let Course { sessions, .. } = serde_json::from_value(expected.clone()).ok()?;
-    let (parent, name) = parent_and_name(folder);
+    let (parent, name) = parent_and_name(&new.lab);
     if sessions.iter().flat_map(|session| &session.labs).any(|entry| entry.name() == name) {
         return None;
     }
@@ -32,9 +32,9 @@ pub fn add_lab_to_course(text: &str, folder: &str) -> Option<EditedCourse> {
     let index = beside.or(sessions.len().checked_sub(1))?;
     let last = sessions[index].labs.len().checked_sub(1)?;
     let last = document.locate(&format!("/sessions/{index}/labs/{last}"), Part::Value);
-    expected["sessions"][index]["labs"].as_array_mut()?.push(Value::from(folder));
+    expected["sessions"][index]["labs"].as_array_mut()?.push(json!(new));
 
-    let edited = append_item(text, last, folder, &expected)?;
+    let edited = append_item(text, last, &to_flow_yaml(&json!(new)), &expected)?;
     Some(EditedCourse { text: format!("{mark}{edited}"), session: sessions[index].id.clone() })
 }
 
@@ -55,14 +55,11 @@ fn append_item(text: &str, last: Range<usize>, item: &str, expected: &Value) -> 
         ", ".to_owned()
     };
 
-    let quoted = Value::from(item).to_string();
     for end in ends {
         let (before, after) = text.split_at(end);
-        for spelling in [item, &quoted] {
-            let edited = format!("{before}{separator}{spelling}{after}");
-            if Document::parse("", &edited).is_ok_and(|document| document.value() == *expected) {
-                return Some(edited);
-            }
+        let edited = format!("{before}{separator}{item}{after}");
+        if Document::parse("", &edited).is_ok_and(|document| document.value() == *expected) {
+            return Some(edited);
         }
     }
     None
@@ -86,17 +83,25 @@ mod tests {
             text: course.replace('@', added),
             session: session.to_owned(),
         });
-        assert_eq!(add_lab_to_course(&course.replace('@', ""), folder), expected);
+        assert_eq!(add_lab_to_course(&course.replace('@', ""), &LabEntry::new(folder)), expected);
     }
 
     #[test]
     fn a_lab_is_added_in_the_style_of_the_list() {
-        check("- {id: a, title: A, labs: [one@ ]} # first\n", "two", Some((", two", "a")));
-        check("- {id: a, title: A, labs: ['one'@]}\n", "2", Some((", \"2\"", "a")));
-        check("- id: a\n  title: A\n  labs:\n    - one # first@\n", "two", Some(("\n    - two", "a")));
-        check("- id: a\r\n  title: A\r\n  labs:\r\n  - one@", "two", Some(("\r\n  - two", "a")));
-        check("- {id: a, title: A, labs: [{lab: builtin:x, title: {en: X}}@]}", "two", Some((", two", "a")));
-        check("- id: a\n  labs:\n  - lab: x\n    exam: true@\n  title: A\n", "two", Some(("\n  - two", "a")));
+        check("- {id: a, title: A, labs: [one@ ]} # first\n", "two", Some((", {lab: two}", "a")));
+        check("- {id: a, title: A, labs: ['one'@]}\n", "2", Some((", {lab: \"2\"}", "a")));
+        check("- id: a\n  title: A\n  labs:\n    - one # first@\n", "two", Some(("\n    - {lab: two}", "a")));
+        check("- id: a\r\n  title: A\r\n  labs:\r\n  - one@", "two", Some(("\r\n  - {lab: two}", "a")));
+        check(
+            "- {id: a, title: A, labs: [{lab: builtin:x, title: {en: X}}@]}",
+            "two",
+            Some((", {lab: two}", "a")),
+        );
+        check(
+            "- id: a\n  labs:\n  - lab: x\n    exam: true@\n  title: A\n",
+            "two",
+            Some(("\n  - {lab: two}", "a")),
+        );
     }
 
     #[test]
@@ -104,12 +109,12 @@ mod tests {
         check(
             "- {id: a, title: A, labs: [a/x@]}\n- {id: b, title: B, labs: [b/y]}",
             "a/z",
-            Some((", a/z", "a")),
+            Some((", {lab: a/z}", "a")),
         );
         check(
             "- {id: a, title: A, labs: [a/x]}\n- {id: b, title: B, labs: [b/y@]}",
             "c/z",
-            Some((", c/z", "b")),
+            Some((", {lab: c/z}", "b")),
         );
         check("- {id: a, title: A, labs: [a/x]}", "b/x", None);
         check("- {id: a, labs: [", "x", None);

@@ -11,3 +11,9 @@ pub(super) fn remove(value: Option<&mut Value>, names: &[&str]) {
         fields.retain(|name, _| !names.contains(&name.as_str()));
     }
 }
+
+pub(super) fn keep_only(value: Option<&mut Value>, names: &[&str]) {
+    if let Some(Value::Object(fields)) = value {
+        fields.retain(|name, _| names.contains(&name.as_str()));
+    }
+}

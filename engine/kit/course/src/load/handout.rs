@@ -1,29 +1,57 @@
 //! Derives the `lab.yaml` of an exam handout from a lab.
 
 use labkit_api::json::list;
+use labkit_text::Text;
 use serde_json::{Value, json};
 
 use super::LabFolder;
-use super::edits::{items, remove};
+use super::edits::{items, keep_only, remove};
 use super::inline::remove_from_embedded;
 use crate::exam::{Exam, ExamQuestion};
 
-/// The fields of a task that an exam does not hand out. Students can read every field that is not listed here.
-const SECRET_TASK_FIELDS: &[&str] = &["checks", "needs", "endsWith", "hints", "explanation"];
+/// The fields of a lab, of its `submission` and of its tasks that an exam hands out. A new field is private until it is
+/// listed here.
+const LAB_FIELDS: &[&str] = &[
+    "apiVersion",
+    "kind",
+    "metadata",
+    "title",
+    "minutes",
+    "objectives",
+    "cluster",
+    "realCluster",
+    "variants",
+    "submission",
+    "hidesFaults",
+    "anyOrder",
+    "allowUndo",
+    "picture",
+    "terminal",
+    "setup",
+    "tasks",
+];
+const SUBMISSION_FIELDS: &[&str] = &["forbid", "allow"];
+const TASK_FIELDS: &[&str] =
+    &["id", "title", "lasts", "setup", "faults", "mayChange", "showsSetup", "puzzle"];
 
 impl LabFolder {
-    /// Returns `lab.yaml` for an exam: the cluster, its setup and the faults, without checks and hints. It is written
-    /// in the JSON subset of YAML, in which no value depends on the YAML version.
+    /// Returns `lab.yaml` for an exam whose folder has the lab's manifests. It is written in the JSON subset of YAML, in
+    /// which no value depends on the YAML version.
     pub fn exam_handout(&self, minutes: u32) -> String {
+        let mut lab = self.exam_definition(minutes);
+        remove_from_embedded(&mut lab, "manifest");
+        format!("{lab:#}\n")
+    }
+
+    /// Returns the [definition](Self::definition) of an exam: the cluster, its setup and the faults, without checks and hints.
+    pub fn exam_definition(&self, minutes: u32) -> Value {
         let mut lab = self.document.clone();
         let questions = self.exam_questions();
+        keep_only(Some(&mut lab), LAB_FIELDS);
+        keep_only(lab.get_mut("submission"), SUBMISSION_FIELDS);
         for task in items(&mut lab, "tasks") {
-            remove(Some(task), SECRET_TASK_FIELDS);
+            keep_only(Some(task), TASK_FIELDS);
         }
-        // The student performs these steps now, so they are a part of the solution.
-        remove(lab.get_mut("submission"), &["earlier", "continues"]);
-        // The handout includes the files themselves.
-        remove_from_embedded(&mut lab, "manifest");
         lab["minutes"] = json!(minutes);
         lab["exam"] = json!(Exam {
             lab_version: self.version(),
@@ -41,7 +69,7 @@ impl LabFolder {
                 question["form"] = form;
             }
         }
-        format!("{lab:#}\n")
+        lab
     }
 
     /// Returns each question of each task once. Titles and forms come from the file, because they may contain variants.
@@ -57,10 +85,12 @@ impl LabFolder {
                 if questions.iter().any(is_same) {
                     continue;
                 }
+                // Without a title, name the question by its id, because a generated title may state the answer.
+                let title = serde_json::from_value(written_check["title"].clone());
                 let question = ExamQuestion {
                     task: task.id.clone(),
                     id: answer.id.clone(),
-                    title: serde_json::from_value(written_check["title"].clone()).expect("the lab is valid"),
+                    title: title.unwrap_or_else(|_| Text::plain(&answer.id)),
                     form: None,
                     any_order: answer.form.is_some() && answer.ignores_order(),
                 };

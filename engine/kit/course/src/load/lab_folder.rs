@@ -105,6 +105,12 @@ impl LabFolder {
         &self.lab.metadata.name
     }
 
+    /// The content of `lab.yaml` with its parts and its files. A step whose objects are in a file has both `file` and
+    /// `manifest`, so it is not valid as it is.
+    pub fn definition(&self) -> &Value {
+        &self.document
+    }
+
     /// Whether a course refers to this lab with `builtin:`.
     pub fn is_referred(&self) -> bool {
         self.dir.parent().is_some_and(|parent| parent.as_os_str() == BUILT_IN_FOLDER)

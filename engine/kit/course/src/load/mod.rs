@@ -51,11 +51,11 @@ pub use drills::{drill_files, load_drills};
 pub use images::load_images;
 pub use lab_folder::LabFolder;
 pub use manifests::{Homework, manifest_files};
-pub use pages::{CHAPTERS, Page, load_pages};
+pub use pages::{CHAPTERS, LECTURER, Page, load_pages};
 pub use parts::{LabLock, MergedDefinition, merged_definition};
 pub use policy::PolicyFile;
 pub use programs::decode_source;
-pub use scalars::{parse_answer, parse_lab};
+pub use scalars::{check_pointers, parse_answer, parse_lab, step_lists};
 pub use submissions::{UNTRUSTED_FILE, is_of_solutions, load_student_submission};
 
 /// A course with all its labs.
@@ -66,8 +66,6 @@ pub struct LoadedCourse {
     pub labs: BTreeMap<String, LabFolder>,
     /// Pages of the sessions that have any, by the session's id.
     pub sessions: BTreeMap<String, SessionPages>,
-    /// The beginnings of the paths that [`LoadedCourse::withhold`] has taken out: `final/`, `week-9/README.`.
-    pub withheld: Vec<String>,
 }
 
 /// A lab as a list shows it. Its pages and its lock file have not been read, so it cannot be run.
@@ -106,25 +104,6 @@ impl LoadedCourse {
     pub fn numbers(&self) -> BTreeMap<String, String> {
         self.course.numbers(|path| self.labs.get(path)?.lab.metadata.number.clone())
     }
-
-    /// Takes out the labs that students must not get yet, and the sessions that have no others. The remaining labs keep
-    /// their numbers.
-    pub fn withhold(&mut self, now: jiff::Timestamp) {
-        let mut numbers = self.numbers();
-        for session in &mut self.course.sessions {
-            for entry in session.labs.extract_if(.., |entry| entry.is_withheld(now)) {
-                self.labs.remove(&entry.lab);
-                self.withheld.push(format!("{}/", crate::page::within("", &entry.lab).unwrap_or_default()));
-            }
-            for entry in &mut session.labs {
-                entry.number = numbers.remove(&entry.lab);
-            }
-        }
-        for session in self.course.sessions.extract_if(.., |session| session.labs.is_empty()) {
-            self.sessions.remove(&session.id);
-            self.withheld.push(format!("{}/{}.", session.id, pages::CHAPTER));
-        }
-    }
 }
 
 /// Loads `course.yaml` and all its labs.
@@ -140,11 +119,7 @@ pub fn load_course(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
         let pages = SessionPages { chapter: page(pages::CHAPTER), lecturer: page(pages::LECTURER) };
         sessions.insert(id.clone(), pages);
     }
-    if problems.is_empty() {
-        Ok(LoadedCourse { course, labs, sessions, withheld: Vec::new() })
-    } else {
-        Err(problems)
-    }
+    if problems.is_empty() { Ok(LoadedCourse { course, labs, sessions }) } else { Err(problems) }
 }
 
 /// Loads a course quickly, for a list of its labs.

@@ -16,7 +16,7 @@ pub const CHAPTERS: &str = "chapters";
 /// File name of a session's chapter, which the book shows before the labs of the session.
 pub(super) const CHAPTER: &str = "README";
 /// File name of a session's page for lecturers.
-pub(super) const LECTURER: &str = "lecturer";
+pub const LECTURER: &str = "lecturer";
 
 /// A page written by the author of the course.
 #[derive(Debug, Clone, PartialEq, Eq)]

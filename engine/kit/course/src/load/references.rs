@@ -19,6 +19,7 @@ use super::aliases;
 use super::names::known_names;
 use super::reader::LoadedFile;
 use super::task_references::validate_task;
+use crate::availability::{release_time, solutions_time};
 use crate::course::Course;
 use crate::drills::Cause;
 use crate::kubeadm;
@@ -64,15 +65,27 @@ pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
                     text!("`{field}` applies only to built-in labs; edit this lab's own files"),
                 );
             }
-            if entry.release_time().is_none() {
+            if release_time(entry.released.as_ref()).is_none() {
                 let message = text!(
                     "`released` must be true, false, a date such as 2026-10-05, or a time with its offset such as 2026-10-05 09:00+09:00"
                 );
                 report(at("released"), message);
             }
+            if solutions_time(entry.solutions.as_ref()).is_none() {
+                report(at("solutions"), invalid_solutions());
+            }
         }
     }
+    if solutions_time(loaded.typed.solutions.as_ref()).is_none() {
+        report("/solutions".to_owned(), invalid_solutions());
+    }
     problems
+}
+
+fn invalid_solutions() -> Text {
+    text!(
+        "`solutions` must be never, always, a date such as 2026-10-05, or a time with its offset such as 2026-10-05 09:00+09:00"
+    )
 }
 
 /// Validates a lab. `with_files` is the document including the files that its steps refer to.

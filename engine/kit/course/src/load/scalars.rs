@@ -87,7 +87,7 @@ fn read_pod_traits(traits: &mut Value, spellings: &Value) {
 }
 
 /// The JSON pointers of all checks of a lab, including those in other checks.
-pub(super) fn check_pointers(file: &Value) -> Vec<String> {
+pub fn check_pointers(file: &Value) -> Vec<String> {
     let within = |list: String| {
         let length = file.pointer(&list).and_then(Value::as_array).map_or(0, Vec::len);
         (0..length).map(move |index| format!("{list}/{index}"))
@@ -106,7 +106,7 @@ pub(super) fn check_pointers(file: &Value) -> Vec<String> {
 }
 
 /// The JSON pointers at which a lab, a submission or a cause of drills can have a list of steps.
-pub(super) fn step_lists(file: &Value) -> Vec<String> {
+pub fn step_lists(file: &Value) -> Vec<String> {
     let mut lists =
         ["/setup", "/steps", "/submission/earlier", "/break", "/repair"].map(str::to_owned).to_vec();
     let indexes = |list: &Value| 0..list.as_array().map_or(0, Vec::len);

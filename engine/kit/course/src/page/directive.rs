@@ -63,17 +63,14 @@ pub fn answer_command(question: &str) -> String {
 /// The place where a page is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reader {
+    /// The book shows all that its pages contain. For students, those are the pages of their copy of the course.
     Book,
-    /// `labkit book build --student`.
-    StudentBook,
-    /// `labkit pack --student`.
-    Handout,
-    /// `labkit pack --exam`.
+    /// The students' copy of a page.
+    Student { solutions: bool },
+    /// The students' copy of an exam's page.
     Exam,
     /// `labkit task`, with or without `--commands`.
-    Terminal {
-        commands: bool,
-    },
+    Terminal { commands: bool },
 }
 
 /// How much a reader sees of a directive and the blocks that it applies to. Where directives nest, the least wins.
@@ -116,15 +113,14 @@ impl<'a> Directive<'a> {
         ["begin", "commands", "course", "drills", "exam", "kubectl", "labs", "schema"];
 
     pub(super) fn shown_to(self, reader: Reader) -> Shown {
-        use Reader::{Book, Exam, Handout, StudentBook, Terminal};
+        use Reader::{Book, Exam, Student, Terminal};
         match (self, reader) {
             (Self::Text(_), _) => Shown::Nothing,
-            (Self::Solution | Self::Notes, Book) => Shown::All,
-            (Self::Solution | Self::Notes, _) => Shown::Nothing,
-            // A handout has no reference run that the directive could show.
-            (Self::Results, Book | Handout) => Shown::All,
-            (Self::Results, _) => Shown::Nothing,
-            (Self::Quiz, Book | StudentBook | Handout) => Shown::All,
+            (Self::Notes, Book) => Shown::All,
+            (Self::Notes, _) => Shown::Nothing,
+            (Self::Solution | Self::Results, Book | Student { solutions: true }) => Shown::All,
+            (Self::Solution | Self::Results, _) => Shown::Nothing,
+            (Self::Quiz, Book | Student { .. }) => Shown::All,
             (Self::Quiz, Exam | Terminal { .. }) => Shown::Question,
             (Self::Fold, Terminal { commands: false }) => Shown::Directive,
             (Self::Fold | Self::Hints(_) | Self::Figure { .. } | Self::Timeline, Exam) => Shown::Nothing,

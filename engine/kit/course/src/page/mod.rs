@@ -3,12 +3,14 @@
 //!
 //! - `parse`: finds the blocks, and the part of the page that each directive applies to.
 //! - `directive`: the directives, such as `{{task ID}}`, and who sees each.
+//! - `comments`: the author's comments, which no renderer shows.
 //! - `links`: the links and images. `inline`: a line without its markup.
 //! - `lab_text`: the hints and other texts that a page defines for its lab.
 //! - `quiz`: the parts of a quiz. `mentions`: `{{lab 2.4}}` and `{{session 2}}` within a text.
 //!
 //! Invariant: the blocks cover the page, so a page from which nothing is left out keeps its text.
 
+mod comments;
 mod directive;
 mod inline;
 mod lab_text;
@@ -40,6 +42,8 @@ pub struct Page<'a> {
     pub blocks: Vec<Block<'a>>,
     /// In the order of the text.
     pub links: Vec<Link>,
+    /// The author's comments, in the order of the text.
+    comments: Vec<comments::Comment>,
     /// Directives that have no effect where they are, each with the reason.
     pub(crate) misplaced: Vec<(Range<usize>, Text)>,
 }

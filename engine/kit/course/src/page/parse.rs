@@ -11,7 +11,7 @@ use labkit_text::{Text, text};
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
 use regex::Regex;
 
-use super::{Block, Directive, Kind, Page, links};
+use super::{Block, Directive, Kind, Page, comments, links};
 
 /// The extensions that mdBook enables.
 const OPTIONS: Options = Options::ENABLE_TABLES
@@ -58,7 +58,9 @@ impl<'a> Page<'a> {
 
         let mut blocks = cover(text, content_start, found);
         extend_scopes(&mut blocks, &events);
-        Page { text, blocks, links: links::find(text, &events, parser.reference_definitions()), misplaced }
+        let definitions = parser.reference_definitions();
+        let comments = comments::find(&markdown, &events, definitions);
+        Page { text, blocks, links: links::find(text, &events, definitions), comments, misplaced }
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::*;
 
+const STUDENT: Reader = Reader::Student { solutions: false };
 const TERMINAL: Reader = Reader::Terminal { commands: false };
 
 /// Also checks the page as an editor on Windows saves it, and that the book gets all of it.
@@ -34,7 +35,7 @@ fn only_a_heading_ends_a_solution() {
         "### a",
         "#a",
     ];
-    for reader in [Reader::StudentBook, Reader::Handout, Reader::Exam, TERMINAL] {
+    for reader in [STUDENT, Reader::Exam, TERMINAL] {
         for body in bodies {
             check(reader, &format!("## Way\n{{{{solution}}}}\n\n{body}\n\nsecret\n## End\n"), "## End\n");
         }
@@ -45,7 +46,7 @@ fn only_a_heading_ends_a_solution() {
 fn every_form_of_heading_begins_and_ends_a_solution() {
     for heading in ["## B\n", "##\tB\n", "  ## B ##\n", "##\n", "B\n-\n", "B\n===\n"] {
         let page = format!("## A\n\n{heading}secret\n{{{{solution}}}}\nsecret\n\n{heading}b\n");
-        check(Reader::Handout, &page, &format!("## A\n\n{heading}b\n"));
+        check(STUDENT, &page, &format!("## A\n\n{heading}b\n"));
     }
 }
 
@@ -59,7 +60,7 @@ fn a_directive_is_a_line_outside_of_code() {
         "<p>\n{{solution}}",
     ];
     for directive in directives {
-        check(Reader::Handout, &format!("a\n## Way\n\n{directive}\nsecret\n"), "a\n\n");
+        check(STUDENT, &format!("a\n## Way\n\n{directive}\nsecret\n"), "a\n\n");
     }
     for code in [
         "~~~\n{{solution}}\n~~~",
@@ -68,7 +69,7 @@ fn a_directive_is_a_line_outside_of_code() {
         "`{{solution}}`",
     ] {
         let page = format!("## A\n\n{code}\n");
-        check(Reader::Handout, &page, &page);
+        check(STUDENT, &page, &page);
         assert_eq!(Page::parse(&page).misplaced, []);
     }
     let page = Page::parse("  ~~~sh\n{{end}}\n    {{end}}\n  ~~~\n");
@@ -92,8 +93,8 @@ fn a_solution_that_would_not_be_left_out_is_reported() {
 
 #[test]
 fn notes_end_with_their_quotation() {
-    check(Reader::Handout, "a\n{{notes}}\n\n> b\n> ~~~\n> # c\n> ~~~\n- d\n\n> e\n", "a\n\n\n> e\n");
-    check(Reader::Handout, "{{ notes }}\n~~~\n## a\n~~~\n> b\n{{task c}}\n", "{{task c}}\n");
+    check(STUDENT, "a\n{{notes}}\n\n> b\n> ~~~\n> # c\n> ~~~\n- d\n\n> e\n", "a\n\n\n> e\n");
+    check(STUDENT, "{{ notes }}\n~~~\n## a\n~~~\n> b\n{{task c}}\n", "{{task c}}\n");
     assert!(matches!(Page::parse("{{notes}}\n\n## Next\n\n> a\n").blocks[0].kind, Kind::Invalid(_)));
 }
 
@@ -130,7 +131,7 @@ fn an_exam_ends_with_its_last_task_and_shows_no_run() {
 fn an_exam_omits_the_answers_inside_a_task_with_their_heading() {
     let page = "{{task a}}\nDo a.\n### Why\n{{afterwards}}\nsecret\n### More\nDo more.\n";
     check(Reader::Exam, page, "{{task a}}\nDo a.\n\n### More\nDo more.\n");
-    for reader in [Reader::StudentBook, Reader::Handout, TERMINAL] {
+    for reader in [STUDENT, TERMINAL] {
         check(reader, page, page);
     }
 }

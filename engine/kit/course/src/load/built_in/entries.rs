@@ -187,8 +187,9 @@ impl Resolver<'_> {
         let name = entry.name().to_owned();
         let number = entry.number.clone();
         let released = entry.released.clone();
+        let solutions = entry.solutions.clone();
         let folder = LabEntry::new(&join(BUILT_IN_FOLDER, &name));
-        let folder = LabEntry { number, exam: entry.exam, released, ..folder };
+        let folder = LabEntry { number, exam: entry.exam, released, solutions, ..folder };
         self.resolved.labs.insert(name, ReferredLab { entry, original: OnceCell::new() });
         folder
     }
