@@ -13,8 +13,8 @@ use labkit_text::{Language, text};
 
 use super::IsolationArguments;
 use crate::arguments::Global;
-use crate::parallel;
 use crate::real_cluster::BuildArguments;
+use crate::{course, parallel};
 
 #[derive(Debug, Args)]
 pub struct GradeArguments {
@@ -48,7 +48,8 @@ pub struct GradeArguments {
     /// The output format.
     #[arg(long, value_enum)]
     pub format: Option<GradeFormat>,
-    /// When Gradescope shows the results to the student [default: visible].
+    /// When Gradescope shows the results to the student [default: after_published for an exam or an unreleased lab,
+    /// otherwise visible].
     #[arg(long, value_enum, requires = "format")]
     visibility: Option<GradeVisibility>,
     /// Keep the timeline and all evidence in the JSON reports, which makes them much larger.
@@ -137,7 +138,7 @@ impl GradeArguments {
             resume: self.resume,
             replace_zeros: self.replace_zeros,
             full_reports: self.full_reports,
-            gradescope: (self.format == Some(GradeFormat::Gradescope)).then(|| self.visibility()),
+            gradescope: (self.format == Some(GradeFormat::Gradescope)).then(|| self.visibility(global)),
             language,
             for_wall: self.for_wall,
             shards: self.shards,
@@ -169,7 +170,7 @@ impl GradeArguments {
     }
 
     /// The output format. `json` is the global flag.
-    pub fn format(&self, json: bool) -> Format {
+    pub fn format(&self, json: bool, options: &RunOptions) -> Format {
         match self.format {
             None if json => Format::Json,
             None | Some(GradeFormat::Text) => Format::Text,
@@ -177,12 +178,19 @@ impl GradeArguments {
             Some(GradeFormat::Junit) => Format::Junit,
             Some(GradeFormat::Csv) => Format::Csv,
             Some(GradeFormat::Markdown) => Format::Markdown,
-            Some(GradeFormat::Gradescope) => Format::Gradescope(self.visibility()),
+            Some(GradeFormat::Gradescope) => {
+                Format::Gradescope(options.gradescope.unwrap_or(Visibility::Hidden))
+            }
         }
     }
 
-    pub fn visibility(&self) -> Visibility {
+    fn visibility(&self, global: &Global) -> Visibility {
+        // A lab that does not load has no results.
+        let is_withheld =
+            |lab: &str| course::find(global, lab).is_ok_and(|lab| lab.availability().is_withheld());
         match self.visibility {
+            // The results show the checks, which students do not have.
+            None if self.lab.as_deref().is_some_and(is_withheld) => Visibility::AfterPublished,
             Some(GradeVisibility::Visible) | None => Visibility::Visible,
             Some(GradeVisibility::AfterDueDate) => Visibility::AfterDueDate,
             Some(GradeVisibility::AfterPublished) => Visibility::AfterPublished,

@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use labkit_course::LoadedCourse;
+use labkit_course::{Availability, LoadedCourse};
 use labkit_course_files::{as_path, course_above, course_files};
 use labkit_grader::run::{Host, LabSource, WorkerCommand};
 use labkit_grader::{Event, Grading, Limits, Pool, StartError};
@@ -29,6 +29,10 @@ pub struct GradeHost<'a> {
 impl Host for GradeHost<'_> {
     fn course(&self) -> Result<LoadedCourse, Failure> {
         Ok(course::open(self.global)?.loaded)
+    }
+
+    fn is_exam(&self, lab: &str) -> Result<bool, Failure> {
+        Ok(course::find(self.global, lab)?.availability() == Availability::Exam)
     }
 
     fn lab_source(&self, lab: &str) -> Result<LabSource, Failure> {

@@ -102,7 +102,7 @@ fn grade(
             Failure::failed(text!("interrupted")).next(text!("rerun the command with --resume to continue"));
         return Ok(finished.and(Err(interruption)));
     }
-    let format = arguments.format(screen.json);
+    let format = arguments.format(screen.json, options);
     if arguments.shards.is_some() {
         for lab in &graded.labs {
             let folder = lab.merged.folder.as_deref().map(|path| OutputFolder { path, has_summary: false });

@@ -84,6 +84,15 @@ impl From<StartError> for Stop {
 #[derive(Debug)]
 pub struct StartError(pub Text);
 
+/// What happens to submissions that are scripts.
+#[derive(Debug)]
+pub enum Scripts {
+    Allowed(Sandbox),
+    NotAllowed,
+    /// They are refused, because a script can read the lab's checks and print them into its report.
+    InExam,
+}
+
 /// How submissions with a program are graded.
 #[derive(Debug)]
 pub enum Isolation {
@@ -117,8 +126,7 @@ pub struct Pool {
     pub replay_only: bool,
     /// Whether reports keep their timelines and all evidence.
     pub full_reports: bool,
-    /// Without a sandbox, submissions with a script are refused.
-    pub sandbox: Option<Sandbox>,
+    pub scripts: Scripts,
     pub isolation: Isolation,
     /// The folders that a controller in another language needs beside the system's.
     pub tools: Vec<PathBuf>,
@@ -442,11 +450,12 @@ impl Pool {
         submitted: &StudentSubmission,
         interrupted: &AtomicBool,
     ) -> Option<Result<ScriptResult, (Outcome, Text)>> {
-        let Some(sandbox) = &self.sandbox else {
-            let problem = text!("the submission is a script, which requires --allow-scripts");
-            return Some(Err((Outcome::Refused, problem)));
+        let problem = match &self.scripts {
+            Scripts::Allowed(sandbox) => return sandbox.run(script, &submitted.aliases[0], interrupted),
+            Scripts::NotAllowed => text!("the submission is a script, which requires --allow-scripts"),
+            Scripts::InExam => text!("the submission is a script, which an exam does not accept"),
         };
-        sandbox.run(script, &submitted.aliases[0], interrupted)
+        Some(Err((Outcome::Refused, problem)))
     }
 
     fn failed(&self, outcome: Outcome, problem: &Text) -> GradeResult {

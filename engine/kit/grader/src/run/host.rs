@@ -18,6 +18,9 @@ pub trait Host {
 
     fn lab_source(&self, lab: &str) -> Result<LabSource, Failure>;
 
+    /// Whether the course lists a lab as an exam.
+    fn is_exam(&self, lab: &str) -> Result<bool, Failure>;
+
     fn worker_command(&self, lab: &str) -> Result<WorkerCommand, Failure>;
 
     /// Calls [`Grading::run`], and shows the progress after `prefix`.

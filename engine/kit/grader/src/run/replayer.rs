@@ -21,7 +21,7 @@ use labkit_text::{Language, text};
 use super::host::{LabSource, WorkerCommand};
 use super::workers::{default_timeout, sandbox_with_copy};
 use crate::limits::Limits;
-use crate::pool::{Isolation, Pool, unexpected_response};
+use crate::pool::{Isolation, Pool, Scripts, unexpected_response};
 use crate::protocol::{Purpose, SingleAnswer, SingleRequest, Source};
 use crate::sandbox::Sandbox;
 
@@ -65,7 +65,7 @@ impl<'a> Replayer<'a> {
             renewed_after: 1,
             replay_only: false,
             full_reports: true,
-            sandbox: None,
+            scripts: Scripts::NotAllowed,
             isolation,
             tools: Vec::new(),
             clusters: None,

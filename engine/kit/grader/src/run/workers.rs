@@ -14,7 +14,7 @@ use super::error::RunError;
 use super::host::{Host, LabSource};
 use super::options::RunOptions;
 use crate::limits::Limits;
-use crate::pool::{Isolation, Pool};
+use crate::pool::{Isolation, Pool, Scripts};
 use crate::sandbox::{Sandbox, SandboxError};
 
 /// By default, a worker may take this multiple of its CPU time to answer, plus a margin, because the machine may be busy.
@@ -40,7 +40,7 @@ pub(super) fn pool(
 ) -> Result<Pool, RunError> {
     let command = host.worker_command(selector).map_err(RunError::Host)?;
     let sandboxes = Sandboxes { host, options, program: &command.program, selector, lab };
-    let sandbox = options.allow_scripts.then(|| sandboxes.for_scripts()).transpose()?;
+    let scripts = sandboxes.for_scripts()?;
     let resolve =
         |folder: &PathBuf| folder.canonicalize().map_err(|error| RunError::Read(folder.clone(), error));
     let tools = options.tools.iter().map(resolve).collect::<Result<_, _>>()?;
@@ -56,7 +56,7 @@ pub(super) fn pool(
         renewed_after: options.renewed_after,
         replay_only: options.replay_only,
         full_reports: options.full_reports,
-        sandbox,
+        scripts,
         tools,
         isolation,
         clusters: None,
@@ -68,9 +68,15 @@ pub(super) fn default_timeout(limits: Limits) -> Duration {
 }
 
 impl Sandboxes<'_> {
-    /// Creates the sandbox for scripts. It has the lab as `labkit pack --student` writes it.
-    fn for_scripts(&self) -> Result<Sandbox, RunError> {
-        self.with_copy(Handout::Practice)?.map_err(RunError::NoSandboxForScripts)
+    /// Decides how scripts are run. Their sandbox has the lab as `labkit pack --student` writes it.
+    fn for_scripts(&self) -> Result<Scripts, RunError> {
+        if !self.options.allow_scripts {
+            return Ok(Scripts::NotAllowed);
+        }
+        if self.host.is_exam(self.selector).map_err(RunError::Host)? {
+            return Ok(Scripts::InExam);
+        }
+        self.with_copy(Handout::Practice)?.map(Scripts::Allowed).map_err(RunError::NoSandboxForScripts)
     }
 
     /// Decides how programs are run. If they cannot be, warns about it: the other submissions are still graded.
