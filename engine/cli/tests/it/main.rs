@@ -19,6 +19,8 @@ mod editor;
 mod engine_module;
 mod environments;
 mod etcd;
+#[cfg(feature = "book")]
+mod exits;
 mod explain;
 mod folded;
 mod grade;

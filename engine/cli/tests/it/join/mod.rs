@@ -64,7 +64,7 @@ impl Server {
         self.links[name].as_str().unwrap().to_owned()
     }
 
-    fn order(&self, order: &str, body: &Value) {
+    pub fn order(&self, order: &str, body: &Value) {
         let (wall, body) = (self.get("wall"), body.to_string());
         let (token, length) = (wall.split_once("#staff=").unwrap().1, body.len());
         let head = format!(
@@ -85,7 +85,7 @@ impl Drop for Server {
 }
 
 /// Joins the workshop, and returns the student's personal link.
-fn join(home: &Home, server: &Server, name: &str) -> String {
+pub fn join(home: &Home, server: &Server, name: &str) -> String {
     home.run(&["join", &server.get("join"), "--name", name]).exits_with(0);
     home.json(&["join", "--show-link"])["link"].as_str().unwrap().to_owned()
 }

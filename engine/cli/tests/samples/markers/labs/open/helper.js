@@ -1,0 +1,2 @@
+// @program-comment@
+async function reconcile(/* @program-block-comment@ */) {}

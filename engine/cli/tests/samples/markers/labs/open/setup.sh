@@ -1,0 +1,3 @@
+#!/bin/sh
+# @setup-script-comment@
+echo "# kept" > /tmp/b # @trailing-script-comment@

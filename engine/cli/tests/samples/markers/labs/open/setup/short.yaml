@@ -1,0 +1,4 @@
+# @short-manifest-comment@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: short}

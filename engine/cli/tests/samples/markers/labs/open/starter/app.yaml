@@ -1,0 +1,4 @@
+# @folder-comment@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: starter}

@@ -1,0 +1,2 @@
+# @check-script-comment@
+grep -q "# kept" /tmp/b
