@@ -51,7 +51,8 @@ pub enum BookCommand {
     /// Build the book and serve it on a local port.
     ///
     /// The printed address has a token. With it, you see the lecturer's book, and can work on a lab in its page, which
-    /// starts or continues the lab on this computer. Without it, the server shows the students' book. When you save a file of your course, the book is built again and the page reloads.
+    /// starts or continues the lab on this computer. Without it, the server shows the students' book. When you save a file
+    /// of your course, the book is built again and the page reloads.
     #[command(after_help = examples(&["labkit book serve --port 3000"]))]
     Serve(BookServeArguments),
     /// Act as an mdBook preprocessor, for `mdbook build book`.
