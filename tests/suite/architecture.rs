@@ -238,7 +238,7 @@ const DIRECT_WRITERS: &[&str] = &[
     "kit/class/src/folder/mod.rs",
     "kit/class/src/folder/sources.rs",
     "kit/grader/src/acceptance.rs",
-    "kit/grader/src/output/removal.rs",
+    "kit/grader/src/out_folder/removal.rs",
     "kit/grader/src/results/lab_folder.rs",
     "kit/grader/src/results/mod.rs",
     "kit/grader/src/stored.rs",

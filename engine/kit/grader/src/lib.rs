@@ -11,7 +11,7 @@
 //! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
 //! - [`Grading`]: grades them and collects the results. `Results`: stores the reports, and finds those of an earlier run.
 //!   `commit_time`: when a repository was submitted. `result_paths`: the names of the files. `stored`: reads them.
-//!   `output`: writes them, and keeps the instructor's files.
+//!   `output`: writes them, and keeps the instructor's files. `out_folder`: tells them from those files.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
 //!   [`printing`]: the same for a terminal.
 //! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions. `clusters`: grades what
@@ -39,6 +39,7 @@ mod grading;
 mod history;
 mod html;
 mod limits;
+mod out_folder;
 mod output;
 mod penalty;
 mod pool;
@@ -66,7 +67,8 @@ pub use history::counted_version;
 pub use labkit_roster::{Enrollment, Roster, Student};
 pub use labkit_submission_files::printable::readable;
 pub use limits::Limits;
-pub use output::{Output, describe_kept, remove_results};
+pub use out_folder::remove_results;
+pub use output::{Output, describe_kept};
 pub use pool::{Pool, StartError};
 pub use results::LocatedSubmission;
 pub use rules::{KnownLab, Rules};

@@ -11,9 +11,9 @@ use tokio::time::Instant;
 use crate::api::{ApiServer, MERGE_PATCH};
 use crate::creators::POLICY;
 use crate::error::ClusterError;
-use crate::guard::DEFAULT;
 use crate::mirror::Mirrored;
 use crate::ownership::Ownership;
+use crate::rules::DEFAULT;
 
 /// The time that controllers get to finish their finalizers, and provisioners to delete their volumes.
 const PATIENCE: Duration = Duration::from_secs(15);

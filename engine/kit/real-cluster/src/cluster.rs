@@ -30,13 +30,14 @@ use crate::claim::Claim;
 use crate::cleanup::clean;
 use crate::containers::{Containers, has_running_container};
 use crate::error::ClusterError;
-use crate::guard::{BuiltImage, DEFAULT, Guard, PODS_MAX, response_of};
+use crate::guard::{BuiltImage, Guard, response_of};
 use crate::health::{Workloads, problem_of_nodes};
 use crate::mirror::Mirror;
 use crate::outage::Outage;
 use crate::ownership::{Ownership, is_within_reach};
 use crate::reservation::{Attempt, Record, Reservation};
 use crate::restarts::Restarts;
+use crate::rules::{DEFAULT, PODS_MAX};
 
 /// The user of a client that acts as no other user.
 const OWN_USER: &str = "labkit";

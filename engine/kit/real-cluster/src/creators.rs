@@ -13,10 +13,10 @@ use serde_json::{Value, json};
 
 use crate::api::{ApiServer, IMPERSONATE_GROUP, IMPERSONATE_USER, JSON, parse, request_with};
 use crate::error::ClusterError;
-use crate::guard::DEFAULT;
 use crate::kinds::{Kind, folder_of};
 use crate::mirror::Mirrored;
 use crate::ownership::Ownership;
+use crate::rules::DEFAULT;
 
 /// The name of the policy and of its binding.
 pub(crate) const POLICY: &str = "labkit-created-by";

@@ -17,7 +17,8 @@ use labkit_text::{Text, text};
 
 use crate::cluster::{Notice, Purpose, RealCluster};
 use crate::error::ClusterError;
-use crate::guard::{BuiltImage, PODS_MAX};
+use crate::guard::BuiltImage;
+use crate::rules::PODS_MAX;
 
 /// The real time after which no step of a submission runs, for each task of the lab.
 const STEPS_TIME: Duration = Duration::from_secs(3 * 60);

@@ -4,7 +4,8 @@
 //! - `portability`: whether a lab can run on a real cluster.
 //! - `claim`: the permission to use a cluster. `reservation`: one run at a time, and its record.
 //! - `mirror`: all objects, kept up to date by watches. `authors`: who has written a change. `restarts`: of containers.
-//! - `guard`: decides about each request of a step. `containers`: commands, logs and connections in pods.
+//! - `guard`: carries each request of a step. `target`: what its path names. `rules`: whether it is allowed.
+//! - `containers`: commands, logs and connections in pods.
 //! - `cluster`: [`RealCluster`], which puts these behind the interface of checks and steps.
 //! - `ownership`: the objects of a run. `lineage`: where each object came from. `creators`: which pod has created it.
 //! - `cleanup`: removes what a run has made. `health`: finds the failures that are not the student's.
@@ -40,6 +41,8 @@ mod portability;
 mod practice;
 mod reservation;
 mod restarts;
+mod rules;
+mod target;
 
 pub use build::{BUILD_SECONDS, BuildCommand, BuildError};
 pub use claim::{DEFAULT_PROBE_IMAGE, claim, release, verify_claim};

@@ -13,11 +13,12 @@ use serde_json::Value;
 use crate::api::{ApiServer, parse};
 use crate::creators::Account;
 use crate::error::ClusterError;
-use crate::guard::{DEFAULT, Inventory, Target, is_open_cluster_kind};
 use crate::kinds::{folder_of, key_in};
 use crate::mirror::{Mirror, Mirrored};
 use crate::outage::Outage;
 use crate::reservation::{Record, Reservation};
+use crate::rules::{DEFAULT, Inventory, is_open_cluster_kind};
+use crate::target::Target;
 
 const STORE_INTERVAL: Duration = Duration::from_millis(500);
 

@@ -9,7 +9,8 @@ use labkit_replay::{StepPlace, rehearse};
 use labkit_run::cluster::Actor;
 
 use crate::grading::require_portable_steps;
-use crate::guard::{Inventory, Target, is_allowed};
+use crate::rules::{Inventory, is_allowed};
+use crate::target::Target;
 
 /// Returns the parts that keep a lab from being graded on a real cluster. There, a submission has fewer rights than the
 /// lab, and the solution must do with those.

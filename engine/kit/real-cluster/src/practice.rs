@@ -13,9 +13,9 @@ use parking_lot::Mutex;
 use crate::api::ApiServer;
 use crate::cluster::{Notice, Purpose, RealCluster};
 use crate::error::ClusterError;
-use crate::guard::DEFAULT;
 use crate::kinds::{folder_of, key_in};
 use crate::mirror::Mirrored;
+use crate::rules::DEFAULT;
 
 pub struct PracticeCluster {
     cluster: Arc<RealCluster>,

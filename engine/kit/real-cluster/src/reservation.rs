@@ -15,8 +15,9 @@ use tokio::time::Instant;
 
 use crate::api::{ApiServer, JSON_PATCH};
 use crate::error::ClusterError;
-use crate::guard::key_of_binding_in_default;
+use crate::kinds::{folder_of, key_in};
 use crate::outage::Outage;
+use crate::rules::{DEFAULT, STUDENT};
 
 /// The namespace of labkit's own records, and their collection.
 pub(crate) const NAMESPACE: &str = "labkit-system";
@@ -189,7 +190,8 @@ fn record_of_dead_run(stored: &ConfigMap) -> Record {
     };
     // Release 0.3.0 has not recorded the binding that opens `default` to the student.
     if record.trusts_permissions {
-        record.requested.insert(key_of_binding_in_default());
+        let bindings = folder_of("rbac.authorization.k8s.io", "rolebindings");
+        record.requested.insert(key_in(&bindings, Some(DEFAULT), STUDENT));
     }
     Record { died_at, ..record }
 }

@@ -18,7 +18,7 @@ use super::{Grade, Gradebook, GradedLab, Row, Status};
 use crate::rules::Rules;
 
 /// The platforms that import files, with the first word of these files' names.
-pub(crate) const PLATFORMS: [(Platform, &str); 3] =
+pub(super) const PLATFORMS: [(Platform, &str); 3] =
     [(Platform::Canvas, "canvas"), (Platform::Moodle, "moodle"), (Platform::Brightspace, "brightspace")];
 
 /// A file that a platform can import.

@@ -14,12 +14,12 @@ use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 
-use super::exports::Export;
+use super::exports::{Export, PLATFORMS};
 use super::{
     Change, Grade, Gradebook, GradedLab, LabVersion, LoweredGrade, Marks, Review, Row, SheetFile, Status,
     WrittenMark, versions,
 };
-use crate::output::{Output, names_of_imports};
+use crate::output::Output;
 use crate::results::entries;
 use crate::rules::{KnownLab, Rules};
 
@@ -287,6 +287,20 @@ impl Gradebook {
         }
         notes
     }
+}
+
+/// Returns the tables and the feedback for the platforms that a run may write, relative to its folder.
+pub(crate) fn names_of_imports(labs: &[&str], roster: &Roster) -> Vec<PathBuf> {
+    let mut names = Vec::new();
+    for (_, platform) in PLATFORMS {
+        for lab in labs {
+            names.push(format!("import/{platform}-{lab}.csv"));
+            names.push(format!("feedback/{platform}-{lab}.zip"));
+        }
+        names.push(format!("import/{platform}.csv"));
+    }
+    names.extend(roster.worksheets.iter().map(|worksheet| format!("import/{}", worksheet.file_name)));
+    names.into_iter().map(PathBuf::from).collect()
 }
 
 /// Names the imports that may replace grades which labkit has not seen.

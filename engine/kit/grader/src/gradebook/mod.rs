@@ -44,9 +44,8 @@ use crate::penalty::rounded;
 
 pub use changes::{Change, Marks};
 pub use class_terms::ClassTerms;
-pub(crate) use exports::PLATFORMS;
 pub use feedback::Feedback;
-pub(crate) use files::Destination;
+pub(crate) use files::{Destination, names_of_imports};
 pub use files::{StoredGradebook, WrittenFiles};
 pub use lowered::LoweredGrade;
 pub(crate) use overview::OVERVIEW;

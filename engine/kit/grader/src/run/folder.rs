@@ -7,7 +7,8 @@ use labkit_files::Conflict;
 
 use super::error::RunError;
 use super::lab::Run;
-use crate::output::{convert_all, foreign_files, names_of_gradebook, names_of_imports, names_of_lab};
+use crate::gradebook::names_of_imports;
+use crate::out_folder::{convert_all, foreign_files, names_of_gradebook, names_of_lab};
 use crate::result_paths::file_name;
 use crate::results::ResultsFolder;
 

@@ -1,13 +1,10 @@
 //! Carries the requests of steps to the cluster. It refuses those that would reach beyond the run, records what they create,
 //! and answers a write only when checks can see it.
 //!
-//! - `target`: what a path names. `rules`: the decisions. `roles`: the student's rights in the cluster.
-//! - `built_image`: the student's own image.
+//! - `roles`: the student's rights in the cluster. `built_image`: the student's own image.
 
 mod built_image;
 mod roles;
-mod rules;
-mod target;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,12 +27,10 @@ use crate::kinds::{discover, folder_of, key_in};
 use crate::mirror::{Mirror, is_newer};
 use crate::ownership::Ownership;
 use crate::reservation::Reservation;
-use rules::{ENFORCE, Permit};
+use crate::rules::{self, DEFAULT, ENFORCE, Permit, STUDENT};
+use crate::target::Target;
 
 pub use built_image::BuiltImage;
-pub(crate) use roles::key_of_binding_in_default;
-pub(crate) use rules::{DEFAULT, Inventory, PODS_MAX, is_allowed, is_open_cluster_kind};
-pub(crate) use target::Target;
 
 /// The longest wait for a write to arrive in the mirror.
 const MIRROR_WAIT: Duration = Duration::from_secs(3);
@@ -174,7 +169,9 @@ impl Guard {
         let method = request.method().clone();
         // The write may delete an owner and orphan its dependents.
         self.ownership.store().await?;
-        let is_contained = target.namespace.as_deref().is_some_and(|name| self.ownership.has_namespace(name));
+        // In practice, the student also creates objects in the lab's namespaces.
+        let is_contained = self.pod_security.is_some()
+            && target.namespace.as_deref().is_some_and(|name| self.ownership.has_namespace(name));
         let needs_entry = !is_contained && target.subresource.is_none() && method != Method::DELETE;
         if needs_entry && !exists {
             self.ownership.begin_request(&key).await?;
@@ -218,7 +215,7 @@ impl Guard {
 
     async fn send_as(&self, actor: Actor, mut request: Request) -> Result<Response, Failure> {
         if actor == Actor::Student {
-            impersonate(&mut request, roles::STUDENT, &[])?;
+            impersonate(&mut request, STUDENT, &[])?;
         }
         Ok(self.api.send(request).await?)
     }

@@ -13,16 +13,14 @@ use labkit_text::text;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::rules::{DEFAULT, OPEN_CLUSTER_KINDS};
-use super::target::Target;
 use crate::api::{ApiServer, JSON_PATCH, parse};
 use crate::error::ClusterError;
 use crate::kinds::{Kind, folder_of, key_in};
 use crate::mirror::Mirror;
 use crate::ownership::Ownership;
+use crate::rules::{DEFAULT, OPEN_CLUSTER_KINDS, STUDENT};
+use crate::target::Target;
 
-/// The name of the user, of its ClusterRole for the whole cluster, and of its bindings.
-pub(super) const STUDENT: &str = "labkit:student";
 /// The ClusterRole that is bound in each open namespace.
 const IN_NAMESPACE: &str = "labkit:student-in-namespace";
 
@@ -43,11 +41,6 @@ const AUTHORIZER_POLLS_MAX: u32 = 100;
 #[serde(rename_all = "camelCase")]
 struct Binding {
     role_ref: RoleRef,
-}
-
-/// The key of the binding with which [`grant_namespace`] opens `default`.
-pub(crate) fn key_of_binding_in_default() -> String {
-    key_in(&folder_of(GROUP, "rolebindings"), Some(DEFAULT), STUDENT)
 }
 
 /// Creates the student's two ClusterRoles, and binds the one for the whole cluster.

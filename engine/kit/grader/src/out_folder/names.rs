@@ -2,29 +2,11 @@
 
 use std::path::PathBuf;
 
-use labkit_roster::Roster;
-
-use crate::gradebook::PLATFORMS;
-
 /// They are beside the gradebook, or without one in the folder of the lab.
 const OF_RUN: [&str; 2] = ["report.html", "lowered-grades.csv"];
 
 pub(crate) fn names_of_gradebook() -> Vec<PathBuf> {
     ["gradebook.csv", "gradebook.json"].into_iter().chain(OF_RUN).map(PathBuf::from).collect()
-}
-
-/// Returns the tables and the feedback for the platforms.
-pub(crate) fn names_of_imports(labs: &[&str], roster: &Roster) -> Vec<PathBuf> {
-    let mut names = Vec::new();
-    for (_, platform) in PLATFORMS {
-        for lab in labs {
-            names.push(format!("import/{platform}-{lab}.csv"));
-            names.push(format!("feedback/{platform}-{lab}.zip"));
-        }
-        names.push(format!("import/{platform}.csv"));
-    }
-    names.extend(roster.worksheets.iter().map(|worksheet| format!("import/{}", worksheet.file_name)));
-    names.into_iter().map(PathBuf::from).collect()
 }
 
 /// Returns the files in the folder of a lab. `students` are the names of their files, without an extension.

@@ -6,9 +6,9 @@ use std::{fs, io};
 use labkit_files::{Access, KeptFile, set_aside};
 use labkit_text::Text;
 
-use super::unlisted::{COPIES, is_folder_of_lab};
-use super::{Output, convert_all, shared_folder};
+use super::unlisted::{COPIES, convert_all, is_folder_of_lab};
 use crate::gradebook::{AnswerSheet, OVERVIEW, StoredGradebook};
+use crate::output::{Output, shared_folder};
 use crate::results::{HIDDEN_RESULTS, entries};
 
 /// Removes what labkit wrote into `out`, the gradebook of `class`. Describes the edited files that it has set aside.

@@ -1,25 +1,14 @@
 //! Writes into the folder of `--out`, where the instructor keeps and edits files too. That folder and the folder of each lab
 //! have their own list of what labkit wrote.
-//!
-//! - `names`: the files that a run may write. `unlisted`: converts the folders of releases that kept no list.
-//! - `removal`: deletes all results.
-
-mod names;
-mod removal;
-mod unlisted;
 
 use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use labkit_files::{Access, Batch, Conflict, FileChange, KeptFile, SharedFolder};
+use labkit_files::{Access, Batch, FileChange, KeptFile, SharedFolder};
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
-
-pub(crate) use names::{names_of_gradebook, names_of_imports, names_of_lab};
-pub use removal::remove_results;
-pub(crate) use unlisted::convert_all;
 
 const LIST: &str = ".labkit-grades";
 
@@ -84,19 +73,12 @@ pub fn describe_kept(file: &KeptFile) -> Text {
     )
 }
 
-/// Returns those of the files in a folder that labkit did not write. It changes nothing.
-pub(crate) fn foreign_files(folder: &Path, mut names: Vec<PathBuf>) -> io::Result<Vec<Conflict>> {
-    let of_earlier_release: BTreeSet<PathBuf> = unlisted::results_in(folder).into_iter().collect();
-    names.retain(|name| !of_earlier_release.contains(name));
-    shared_folder(folder).foreign(&names)
-}
-
 /// Shortens the list of a folder at the end of a run. The same results then have the same list.
 pub(crate) fn tidy_list(folder: &Path) {
     // The long list stays valid.
     let _ = shared_folder(folder).tidy_list();
 }
 
-fn shared_folder(path: &Path) -> SharedFolder {
+pub(crate) fn shared_folder(path: &Path) -> SharedFolder {
     SharedFolder::new(path, LIST)
 }

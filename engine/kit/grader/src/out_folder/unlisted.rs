@@ -7,8 +7,9 @@ use std::{fs, io};
 
 use labkit_files::Access;
 
-use super::{Output, names_of_gradebook, names_of_lab, shared_folder};
+use super::names::{names_of_gradebook, names_of_lab};
 use crate::gradebook::StoredGradebook;
+use crate::output::{Output, shared_folder};
 use crate::result_paths::folder_name;
 use crate::results::{entries, lab_of_results};
 

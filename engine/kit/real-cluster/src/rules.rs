@@ -9,21 +9,24 @@ use labkit_kinds::stored::StoredKind;
 use labkit_run::cluster::Actor;
 use serde_json::Value;
 
-use super::target::Target;
 use crate::kinds::{folder_of, key_in};
+use crate::target::Target;
 
 /// The only namespace that was there before a run and that its steps may write to.
 pub(crate) const DEFAULT: &str = "default";
 
+/// The user as whom a submission runs, and the name of its roles and bindings.
+pub(crate) const STUDENT: &str = "labkit:student";
+
 /// The most pods of a run.
 pub(crate) const PODS_MAX: usize = 50;
 
-pub(super) const ENFORCE: &str = "pod-security.kubernetes.io/enforce";
+pub(crate) const ENFORCE: &str = "pod-security.kubernetes.io/enforce";
 const ENFORCE_VERSION: &str = "pod-security.kubernetes.io/enforce-version";
 
 /// The kinds without a namespace that a submission may write, by group. None of them intercepts requests or changes a node.
 /// Namespaces and volumes are allowed too, but [`Permit::Inspected`].
-pub(super) const OPEN_CLUSTER_KINDS: [(&str, &str); 6] = [
+pub(crate) const OPEN_CLUSTER_KINDS: [(&str, &str); 6] = [
     ("apiextensions.k8s.io", "customresourcedefinitions"),
     ("networking.k8s.io", "ingressclasses"),
     ("rbac.authorization.k8s.io", "clusterrolebindings"),
@@ -34,7 +37,7 @@ pub(super) const OPEN_CLUSTER_KINDS: [(&str, &str); 6] = [
 
 /// How a permitted write is sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Permit {
+pub(crate) enum Permit {
     /// With the rights of its actor.
     Plain,
     /// With labkit's rights, if a dry run has an acceptable result. The student's role lacks these kinds, so the student
@@ -61,7 +64,7 @@ pub(crate) fn is_allowed(actor: Actor, target: &Target, inventory: &Inventory) -
 }
 
 /// Decides how a write is sent, or returns the message with which it is refused.
-pub(super) fn permit(actor: Actor, target: &Target, inventory: &Inventory) -> Result<Permit, String> {
+pub(crate) fn permit(actor: Actor, target: &Target, inventory: &Inventory) -> Result<Permit, String> {
     if let Some(namespace) = target.namespace.as_deref().filter(|namespace| *namespace != DEFAULT) {
         let own_key = key_in(&folder_of("", "namespaces"), None, namespace);
         if inventory.before.contains(&own_key) {
@@ -92,7 +95,7 @@ pub(super) fn permit(actor: Actor, target: &Target, inventory: &Inventory) -> Re
 }
 
 /// Refuses a body that asks for too many pods. The run also counts the pods that exist.
-pub(super) fn limit_replicas(body: &Value) -> Result<(), String> {
+pub(crate) fn limit_replicas(body: &Value) -> Result<(), String> {
     let wanted =
         ["replicas", "minReplicas", "parallelism"].iter().filter_map(|field| body["spec"][field].as_u64());
     match wanted.max() {
@@ -106,7 +109,7 @@ pub(super) fn limit_replicas(body: &Value) -> Result<(), String> {
 /// Refuses a namespace whose labels would lower the Pod Security level.
 ///
 /// A new namespace without the label gets it afterwards.
-pub(super) fn inspect_namespace(
+pub(crate) fn inspect_namespace(
     namespace: &Namespace,
     is_new: bool,
     level: PodSecurity,
@@ -127,13 +130,13 @@ pub(super) fn inspect_namespace(
 }
 
 /// Whether a label's value names a level at least as strict as `level`. An unknown name does not.
-pub(super) fn is_at_least(name: &str, level: PodSecurity) -> bool {
+pub(crate) fn is_at_least(name: &str, level: PodSecurity) -> bool {
     serde_json::from_value::<PodSecurity>(name.into()).is_ok_and(|named| named >= level)
 }
 
 /// Refuses a volume on a node's disk. Through a claim, it would give a pod the node's files, and Pod Security would not
 /// notice.
-pub(super) fn inspect_volume(volume: &PersistentVolume, level: PodSecurity) -> Result<(), String> {
+pub(crate) fn inspect_volume(volume: &PersistentVolume, level: PodSecurity) -> Result<(), String> {
     let is_of_node =
         volume.spec.as_ref().is_some_and(|spec| spec.host_path.is_some() || spec.local.is_some());
     if is_of_node && level != PodSecurity::Privileged {
