@@ -2,7 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde::de::DeserializeOwned;
 
@@ -29,4 +29,9 @@ pub fn lock(folder: &Path, name: &str) -> io::Result<File> {
     let file = File::create(folder.join(format!(".{name}.lock")))?;
     file.lock()?;
     Ok(file)
+}
+
+/// Lists a folder. A path that is a file, is missing or cannot be read has no entries.
+pub(crate) fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path())
 }

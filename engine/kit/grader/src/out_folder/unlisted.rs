@@ -11,7 +11,8 @@ use super::names::{names_of_gradebook, names_of_lab};
 use crate::gradebook::StoredGradebook;
 use crate::output::{Output, shared_folder};
 use crate::result_paths::folder_name;
-use crate::results::{entries, lab_of_results};
+use crate::results::lab_of_results;
+use crate::stored::entries;
 
 /// The folder for the copies. If it exists, the next one gets a number.
 pub(super) const COPIES: &str = ".before-upgrade";

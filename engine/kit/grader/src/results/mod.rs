@@ -44,7 +44,6 @@ use earlier::NameInDownload;
 
 pub(crate) use lab_folder::{ResultsFolder, lab_of_results};
 pub use located::LocatedSubmission;
-pub(crate) use upgrade::entries;
 pub use upgrade::stamped_files;
 
 /// The folder with the packed picture of each run, beside `reports/`. No lab can have this name.

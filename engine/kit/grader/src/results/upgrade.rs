@@ -11,6 +11,7 @@ use serde_json::Value;
 use super::{Results, StoredReport};
 use crate::class::StudentSubmission;
 use crate::gradebook::StoredGradebook;
+use crate::stored::entries;
 
 /// The folder for grades that a submission without a grade has replaced, beside `reports/`.
 pub(super) const REPLACED: &str = ".replaced";
@@ -112,11 +113,6 @@ pub fn stamped_files(out: &Path) -> Vec<PathBuf> {
         files.extend(reports.filter(|path| path.extension().is_some_and(|extension| extension == "json")));
     }
     files
-}
-
-/// Lists a folder. A path that is a file, is missing or cannot be read has no entries.
-pub(crate) fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
-    fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
 #[cfg(test)]
