@@ -252,7 +252,8 @@ fn a_make_up_opens_an_exam_only_for_its_students() {
     term.order("release", json!({"lab": "quiz", "isReleased": true}));
     assert_eq!(
         [&one, &three].map(|token| term.server.send(token, "GET feedback/quiz", "").status),
-        [200, 403]
+        [403, 403],
+        "section B has the exam ahead"
     );
     let page = term.server.send_with("accept: text/html", "GET /class/exam/quiz/en/index.html", "");
     assert!(

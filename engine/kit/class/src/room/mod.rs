@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Instant;
 
 use jiff::{SignedDuration, Timestamp};
@@ -77,6 +78,8 @@ pub struct Room {
     course: Mutex<Arc<Course>>,
     settings: Mutex<Arc<Settings>>,
     sessions: Mutex<BTreeMap<String, SharedSession>>,
+    /// The most extra time of any member. A student's request cannot ask the sessions, because it has locked one.
+    extra_minutes_max: AtomicU32,
     /// The last policy without a mistake.
     pub(crate) policy: Mutex<Arc<Policy>>,
     /// Held while the settings are written, so that their readers do not wait for the disk.
@@ -149,6 +152,7 @@ impl Room {
             course: Mutex::new(Arc::new(course)),
             settings: Mutex::new(Arc::new(settings)),
             sessions: Mutex::default(),
+            extra_minutes_max: AtomicU32::new(0),
             policy: Mutex::default(),
             editing_settings: Mutex::default(),
             editing_policy: Mutex::default(),
@@ -339,6 +343,7 @@ impl Room {
 
     /// Returns a student's session with the member as it is on the disk.
     pub(crate) fn session_of(&self, member: Member) -> SharedSession {
+        self.extra_minutes_max.fetch_max(member.extra_minutes, Ordering::Relaxed);
         let new = || Arc::new(Mutex::new(Session::new(member.clone())));
         let session = Arc::clone(self.sessions.lock().entry(member.key().to_owned()).or_insert_with(new));
         session.lock().update(member);
@@ -354,6 +359,8 @@ impl Room {
                 self.sessions.lock().remove(&key);
             }
         }
+        let extra_minutes_max = members.all.iter().map(|member| member.extra_minutes).max();
+        self.extra_minutes_max.store(extra_minutes_max.unwrap_or(0), Ordering::Relaxed);
         let sessions = members.all.into_iter().map(|member| self.session_of(member)).collect();
         Ok(AllSessions { sessions, damage: members.damage })
     }
@@ -361,6 +368,11 @@ impl Room {
     /// Returns the sessions without reading the disk.
     pub(crate) fn known_sessions(&self) -> Vec<SharedSession> {
         self.sessions.lock().values().cloned().collect()
+    }
+
+    /// Returns the time after which nobody works on an exam, if it has any times.
+    pub(crate) fn last_end_of_exam(&self, lab: &str) -> Option<Timestamp> {
+        self.settings().exams.get(lab)?.last_end(self.extra_minutes_max.load(Ordering::Relaxed))
     }
 
     /// Returns a student's current or next time in an exam, else the last one.

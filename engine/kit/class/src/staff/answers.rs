@@ -98,10 +98,6 @@ impl Staff<'_> {
         if self.is_instructor() || self.room.lab(lab).is_ok_and(|lab| !lab.is_exam) {
             return true;
         }
-        let settings = self.room.settings();
-        let Some(exam) = settings.exams.get(lab) else { return false };
-        let ends =
-            self.room.known_sessions().into_iter().filter_map(|session| exam.due(&session.lock().member));
-        ends.max().is_some_and(|last| last < Timestamp::now())
+        self.room.last_end_of_exam(lab).is_some_and(|last| last < Timestamp::now())
     }
 }

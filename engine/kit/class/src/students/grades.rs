@@ -10,12 +10,12 @@ use crate::refusal::Refusal;
 use crate::room::{ClassLab, Room};
 
 impl Room {
-    /// Whether a student may see the grade of a lab.
+    /// Whether students may see their grades of a lab.
     ///
-    /// The feedback of an exam would give it away to a student who has a sitting ahead.
-    pub(super) fn is_released_to(&self, member: &Member, lab: &ClassLab, now: Timestamp) -> bool {
-        self.settings().released.contains(lab.name())
-            && self.exam_window(lab, member, now).is_none_or(|window| window.due() < now)
+    /// The feedback of an exam shows its checks, so it waits until nobody has a sitting ahead.
+    pub(super) fn is_released(&self, lab: &ClassLab, now: Timestamp) -> bool {
+        let is_released = self.settings().released.contains(lab.name());
+        is_released && (!lab.is_exam || self.last_end_of_exam(lab.name()).is_none_or(|last| last < now))
     }
 
     /// Returns a student's deadlines and released grades. The total is shown once every lab that counts is released.
@@ -28,7 +28,7 @@ impl Room {
         for lab in &self.course().labs {
             let column = overview.labs.iter().position(|graded| graded.name == lab.name());
             let grade = row.zip(column).map(|(row, column)| Cell::from(&row.grades[column]));
-            let grade = if self.is_released_to(member, lab, now) { grade } else { None };
+            let grade = if self.is_released(lab, now) { grade } else { None };
             let due = if lab.is_withheld { None } else { policy.rules.due(lab.name(), &member.student.id) };
             if grade.is_some() || due.is_some() {
                 let title = lab.lab.title.clone();
@@ -49,7 +49,7 @@ impl Room {
         lab: &str,
         language: Language,
     ) -> Result<Feedback, Refusal> {
-        if !self.is_released_to(member, &*self.lab(lab)?, Timestamp::now()) {
+        if !self.is_released(&*self.lab(lab)?, Timestamp::now()) {
             return Err(Refusal::not_allowed());
         }
         self.feedback(member, lab, language)

@@ -101,7 +101,7 @@ impl Room {
             }
         }
         let member = &session.member;
-        let released = course.labs.iter().filter(|lab| self.is_released_to(member, lab, now));
+        let released = course.labs.iter().filter(|lab| self.is_released(lab, now));
         Pulse {
             now,
             hand: session.hand.is_some(),

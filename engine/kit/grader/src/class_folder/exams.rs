@@ -78,6 +78,13 @@ impl ExamSchedule {
         windows.iter().find(|window| now < window.closes).or(windows.last()).copied()
     }
 
+    /// The end of the last sitting, for a student with this extra time.
+    pub fn last_end(&self, extra_minutes: u32) -> Option<Timestamp> {
+        let closes = self.sittings.iter().map(|sitting| sitting.closes).chain(self.closes).max()?;
+        let time_after = SignedDuration::from_mins(extra_minutes.into()) + EXAM_GRACE;
+        Some(closes.checked_add(time_after).unwrap_or(closes))
+    }
+
     /// The last moment at which any of the student's work is on time.
     pub fn due(&self, member: &Member) -> Option<Timestamp> {
         self.windows(member).into_iter().map(Window::due).max()
