@@ -105,7 +105,9 @@ impl Books {
         fs::create_dir_all(&exams).map_err(unwritable)?;
         let language = screen.language;
         let source = course_files(labkit.course.as_deref());
-        self.build_book(labkit.with_course(), language, &book)?;
+        // The instructor has not chosen to show the solutions of the built-in course.
+        let flags: &[&str] = if labkit.course.is_none() { &["--student"] } else { &[] };
+        self.build_book(labkit.with_course(), language, &book, flags)?;
         let practice = StudentCourse::released(source.as_ref(), &course.loaded, real_time::date())?;
         write_zip(&practice, &book.join("class/handout.zip")).map_err(unwritable)?;
         for exam in course.loaded.course.entries().filter(|entry| entry.exam).map(LabEntry::name) {
@@ -113,14 +115,20 @@ impl Books {
             let folder = tempfile::tempdir_in(site).map_err(unwritable)?;
             create_files(folder.path(), &handout_files(&handout))?;
             let book = exams.join(exam);
-            self.build_book(labkit.with(Some(&folder.path().join("labs"))), language, &book)?;
+            self.build_book(labkit.with(Some(&folder.path().join("labs"))), language, &book, &[])?;
             write_zip(&handout, &book.join("handout.zip")).map_err(unwritable)?;
         }
         Ok(())
     }
 
-    fn build_book(&self, mut labkit: Command, language: Language, out: &Path) -> Result<(), Failure> {
-        labkit.args(["--lang", language.code(), "book", "build", "--out"]).arg(out);
+    fn build_book(
+        &self,
+        mut labkit: Command,
+        language: Language,
+        out: &Path,
+        flags: &[&str],
+    ) -> Result<(), Failure> {
+        labkit.args(["--lang", language.code(), "book", "build", "--out"]).arg(out).args(flags);
         if let Some(engine) = &self.engine {
             labkit.arg("--engine").arg(engine);
         }
