@@ -97,8 +97,8 @@ mod tests {
     fn a_script_loses_its_comments_and_keeps_its_lines() {
         check(
             Syntax::Shell,
-            "#!/bin/sh\n# 비밀\necho 가 # x\nif true; then # x\n  :;# x\nfi\n",
-            "#!/bin/sh\n\necho 가 \nif true; then \n  :;\nfi\n",
+            "#!/bin/sh\n# 비밀\necho 값 # x\nif true; then # x\n  :;# x\nfi\n",
+            "#!/bin/sh\n\necho 값 \nif true; then \n  :;\nfi\n",
         );
         check(Syntax::Shell, "a=$(ls # x\n)\ncat <<E # x\n# data\nE\n", "a=$(ls \n)\ncat <<E \n# data\nE\n");
         let without = "echo '# a' \"b # c\" d#e $# ${f#g} \\# h\n";

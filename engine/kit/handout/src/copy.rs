@@ -38,7 +38,7 @@ pub(crate) struct CourseCopy<'a> {
     files: BTreeMap<String, Vec<u8>>,
     /// The pages and the files that were handed out, until their references have been followed.
     unsearched: Vec<String>,
-    /// The files that labs need to run. One that is also handed out is replaced by the original.
+    /// The files that labs need to run. One that a page links to is replaced by the original.
     needed: BTreeMap<String, Vec<u8>>,
 }
 
@@ -200,7 +200,7 @@ impl<'a> CourseCopy<'a> {
     }
 
     /// Returns the files of a lab that one of its files names. A file that only checks use is handed out only by a link,
-    /// because students may be told to write one of that name.
+    /// because students may be told to write one of that name. One that the lab needs stays without its comments.
     fn mentioned_by(&self, path: &str) -> Vec<String> {
         let Some((folder, lab)) = self.lab_folder(path).and_then(|folder| self.labs.get_key_value(folder))
         else {
@@ -210,7 +210,7 @@ impl<'a> CourseCopy<'a> {
         let may_be_mentioned =
             |name: &&String| !lab_files::is_leftover(name) && !lab.named.is_only_for_checks(name);
         let mentioned = lab.candidates.iter().filter(may_be_mentioned).filter(|name| mentions(text, name));
-        mentioned.map(|name| join(folder, name)).collect()
+        mentioned.map(|name| join(folder, name)).filter(|path| !self.needed.contains_key(path)).collect()
     }
 
     /// Adds a file if students may have it. Returns whether the copy has it now.
