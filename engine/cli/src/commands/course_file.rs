@@ -15,7 +15,7 @@ pub(super) enum Withheld {
 }
 
 impl Withheld {
-    fn entry(self, folder: &str) -> LabEntry {
+    pub fn entry(self, folder: &str) -> LabEntry {
         match self {
             Withheld::UntilReleased => LabEntry { released: Some(false.into()), ..LabEntry::new(folder) },
             Withheld::AsExam => LabEntry { exam: true, ..LabEntry::new(folder) },

@@ -2,7 +2,10 @@
 
 use std::path::Path;
 
-use labkit_course::{Availability, BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, renamed_copy};
+use labkit_course::{
+    Availability, BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, join, load_course_file,
+    load_lab, renamed_copy,
+};
 use labkit_course_files::{FolderFiles, as_path, built_in_course, course_above, read_lab};
 use labkit_draft::template::update_schema_line;
 use labkit_files::Files;
@@ -11,6 +14,9 @@ use labkit_text::text;
 
 use crate::arguments::Global;
 use crate::course;
+
+/// The name of a copy that is only read.
+const COPY: &str = "copy";
 
 /// Returns the files of the copy for `folder`, whose path in its course is `in_course`.
 pub fn files(
@@ -28,11 +34,27 @@ pub fn files(
     Ok(files)
 }
 
-/// Whether the `copy` of a lab is an exam: the course lists its `original` as one, or it has the settings of one.
-pub fn is_exam(global: &Global, original: &str, copy: &Path) -> bool {
-    let is_listed = course::find(global, original.trim_start_matches(BUILT_IN_PREFIX))
-        .is_ok_and(|lab| lab.availability() == Availability::Exam);
-    is_listed || read_lab(copy).is_ok_and(|lab| lab.lab.is_written_as_exam())
+/// Whether a lab is an exam: its course lists it as one, or it has the settings of one.
+pub fn is_exam(global: &Global, original: &str) -> bool {
+    let name = original.trim_start_matches(BUILT_IN_PREFIX);
+    let is_listed = course::find(global, name).is_ok_and(|lab| lab.availability() == Availability::Exam);
+    let is_written_as_exam = |files: MemoryFiles| {
+        let files =
+            MemoryFiles(files.0.into_iter().map(|(path, bytes)| (join(COPY, &path), bytes)).collect());
+        load_lab(&files, COPY).is_ok_and(|lab| lab.lab.is_written_as_exam())
+    };
+    is_listed || copy(global, original, COPY).is_ok_and(is_written_as_exam)
+}
+
+/// Fails if the course around a folder already lists a lab of this name, and not as an exam. It would publish the copy.
+pub fn refuse_entry_for_practice(folder: &Path, name: &str) -> Result<(), Failure> {
+    let above = std::path::absolute(folder).ok().and_then(|folder| course_above(folder.parent()?));
+    let course = above.and_then(|above| load_course_file(&FolderFiles::new(&above)).ok());
+    if course.is_some_and(|course| course.entries().any(|entry| entry.name() == name && !entry.exam)) {
+        return Err(Failure::usage(text!("the copy is an exam, but course.yaml lists {name} for practice"))
+            .next(text!("add `exam: true` to that entry, or remove it")));
+    }
+    Ok(())
 }
 
 /// Returns the files of the lab that `word` names, renamed for the path `to`.

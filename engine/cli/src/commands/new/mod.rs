@@ -17,10 +17,12 @@ use labkit_course_files::{course_above, course_files};
 use labkit_draft::template::TemplateValues;
 use labkit_draft::{is_name, suggested_name};
 use labkit_files::Files;
+use labkit_notation::document::to_flow_yaml;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_read, create_files};
 use labkit_text::{Language, Text, text};
 use serde::Serialize;
+use serde_json::json;
 
 use super::course_file::{Withheld, add_to_course};
 use super::draft::{self, DraftArguments};
@@ -130,8 +132,11 @@ pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Out
     if arguments.draft.cluster.is_some() {
         return Err(Failure::usage(text!("--cluster needs --demonstrate or --solution")));
     }
+    let is_exam = arguments.from.as_ref().is_some_and(|original| copy::is_exam(global, original));
+    if is_exam {
+        copy::refuse_entry_for_practice(&folder, name)?;
+    }
     let written = write_lab(global, arguments, &folder)?;
-    let is_exam = arguments.from.as_ref().is_some_and(|original| copy::is_exam(global, original, &folder));
     let withheld = if is_exam { Withheld::AsExam } else { Withheld::UntilReleased };
     let place = add_to_enclosing_course(&folder, withheld)?;
     if screen.json {
@@ -141,7 +146,7 @@ pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Out
     }
     print_next_steps(screen, &folder, &written);
     screen.print("");
-    screen.print_prose(describe_place(place.as_ref()));
+    screen.print_prose(describe_place(place.as_ref(), name, withheld));
     if place.is_some_and(|place| place.session.is_some()) {
         screen.print_prose(withheld.explain());
     }
@@ -245,10 +250,12 @@ fn steps(screen: &Screen, steps: &[(String, Text)]) {
 }
 
 /// Reports the lab's place in its course, or explains how to add it to one.
-fn describe_place(place: Option<&PlaceInCourse>) -> Text {
+fn describe_place(place: Option<&PlaceInCourse>, name: &str, withheld: Withheld) -> Text {
+    let entry = |folder: &str| to_flow_yaml(&json!(withheld.entry(folder)));
     let Some(PlaceInCourse { course_file, path, session }) = place else {
         return text!(
-            "To make it part of a course, add its folder to the `labs:` of a session in course.yaml."
+            "To make it part of a course, move it there, and add `{entry}` to the `labs:` of a session in course.yaml.",
+            entry = entry(name)
         );
     };
     let file = course_file.display();
@@ -256,7 +263,8 @@ fn describe_place(place: Option<&PlaceInCourse>) -> Text {
     match session {
         Some(session) => text!("Added `{path}` to the session `{session}` in {file}."),
         None => text!(
-            "{file} was not changed: it is invalid, cannot be written, or already has a lab of this name. If necessary, add `{path}` to the `labs:` of a session."
+            "{file} was not changed: it is invalid, cannot be written, or already has a lab of this name. If necessary, add `{entry}` to the `labs:` of a session.",
+            entry = entry(&path.to_string())
         ),
     }
 }

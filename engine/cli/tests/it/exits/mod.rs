@@ -47,13 +47,17 @@ fn written_by(course: &mut MarkedCourse, line: &str, folder: &str) -> Names {
     course.in_folder(&course.home.path().join(folder))
 }
 
-/// Returns the whole response.
+/// Returns the whole response. If the student has sent too many requests, it asks again.
 fn request(address: &str, line: &str, token: &str) -> Vec<u8> {
-    let mut stream = TcpStream::connect(address).unwrap();
-    let head = format!("Host: {address}\r\nAuthorization: Bearer {token}\r\nContent-Length: 0");
-    write!(stream, "{line} HTTP/1.0\r\n{head}\r\n\r\n").unwrap();
     let mut response = Vec::new();
-    stream.read_to_end(&mut response).unwrap();
+    wait_for("the server takes the request", || {
+        let mut stream = TcpStream::connect(address).unwrap();
+        let head = format!("Host: {address}\r\nAuthorization: Bearer {token}\r\nContent-Length: 0");
+        write!(stream, "{line} HTTP/1.0\r\n{head}\r\n\r\n").unwrap();
+        response.clear();
+        stream.read_to_end(&mut response).unwrap();
+        !response.starts_with(b"HTTP/1.0 429")
+    });
     response
 }
 
@@ -296,6 +300,13 @@ fn a_new_lab_is_withheld_and_the_copy_of_an_exam_is_an_exam() {
     );
     let packed = home.json(&["pack", "--student", "--course", "notes"]);
     assert_eq!(packed["labs"], json!(["two-replicas"]));
+
+    home.write("notes/course.yaml", listed.replace("two-replicas,", "two-replicas, retake,"));
+    home.run_in("notes", &["new", "lab", "retake", "--from", "final-exam"])
+        .exits_with(2)
+        .err_has(&["exam: true"]);
+    assert!(!home.path().join("notes/retake").exists());
+    home.run(&["new", "lab", "alone", "--from", "final-exam"]).exits_with(0).out_has(&["exam: true"]);
 }
 
 #[test]
