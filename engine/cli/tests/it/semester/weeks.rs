@@ -178,13 +178,14 @@ fn moodle_download(home: &Home, answers: &str, grades: [&str; 2], graded: &str) 
 }
 
 #[test]
-fn an_import_without_the_platforms_grades_has_a_warning_and_spares_the_known_ones() {
+fn an_import_without_the_platforms_grades_is_not_listed_and_spares_the_known_ones() {
     let home = course("");
     moodle_download(&home, RIGHT, ["70.00", ""], "-");
     assert!(!grade(&home, "in").exits_with(0).err.contains("by hand"));
     for _ in 0..2 {
         let ran = grade(&home, "empty").exits_with(0).out_has(&["has the grade 70.00"]);
-        ran.err_has(&["moodle.csv: importing also replaces the grades that you entered by hand"]);
+        assert!(!ran.out.contains("moodle.csv"), "{}", ran.out);
+        ran.err_has(&["does not list moodle.csv", "entered by hand"]);
         let file = home.read("grades/import/moodle.csv");
         assert!(file.contains("1002") && !file.contains("1001"), "{file}");
     }

@@ -20,8 +20,8 @@ use super::{
     WrittenMark, versions,
 };
 use crate::output::Output;
-use crate::results::entries;
 use crate::rules::{KnownLab, Rules};
+use crate::stored::entries;
 
 const JSON_FILE: &str = "gradebook.json";
 /// The cell of an excused student, as Canvas spells it.
@@ -173,9 +173,11 @@ impl Gradebook {
     ) -> io::Result<WrittenFiles> {
         let Destination { folder: out, output, sheet } = destination;
         let (pages, zips) = self.feedback(language);
-        let (alternatives, exports): (Vec<_>, Vec<_>) =
-            self.exports(roster, rules, language).into_iter().partition(|export| export.is_alternative);
-        let warning = warn_of_blind_imports(&exports);
+        let (alternatives, exports): (Vec<_>, Vec<_>) = self
+            .exports(roster, rules, language)
+            .into_iter()
+            .partition(|export| export.is_alternative || !export.is_compared);
+        let warning = ask_for_platforms_grades(&alternatives);
         let file = |export: Export| (out.join("import").join(export.name), export.text.into_bytes());
         let zips = zips.into_iter().map(|(name, content)| (out.join(name), content));
         let mut files: Vec<_> = exports.into_iter().map(file).chain(zips).collect();
@@ -303,8 +305,8 @@ pub(crate) fn names_of_imports(labs: &[&str], roster: &Roster) -> Vec<PathBuf> {
     names.into_iter().map(PathBuf::from).collect()
 }
 
-/// Names the imports that may replace grades which labkit has not seen.
-fn warn_of_blind_imports(exports: &[Export]) -> Option<Text> {
+/// Names the imports that are not listed, because they may replace grades which labkit has not seen.
+fn ask_for_platforms_grades(exports: &[Export]) -> Option<Text> {
     let uncompared = exports.iter().filter(|export| !export.is_compared);
     let names: Vec<&str> = uncompared.map(|export| export.name.as_str()).collect();
     if names.is_empty() {
@@ -312,7 +314,7 @@ fn warn_of_blind_imports(exports: &[Export]) -> Option<Text> {
     }
     let files = names.join(", ");
     Some(text!(
-        "{files}: importing also replaces the grades that you entered by hand, because labkit cannot see the platform's grades. To keep them, add each assignment's Moodle worksheet to the downloads, or pass the grades from Canvas or Brightspace as --roster, and grade again"
+        "labkit does not list {files} for import, because it cannot see the platform's grades, and would replace those that you entered by hand. Add each assignment's Moodle worksheet to the downloads, or pass the grades from Canvas or Brightspace as --roster, and grade again"
     ))
 }
 
