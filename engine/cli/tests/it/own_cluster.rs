@@ -104,6 +104,23 @@ fn stop_keeps_an_object_that_the_student_has_created_under_a_name_of_the_lab() {
 }
 
 #[test]
+fn stop_keeps_a_namespace_of_the_lab_that_has_objects_of_the_student() {
+    let host = Home::new();
+    let cluster = Playground::start(&host, &FLAGS);
+    let student = Student::of(&cluster);
+    let setup = "setup:\n  - kubectl: create namespace used\n  - kubectl: create namespace unused\n  - kubectl: create configmap given -n used\n";
+    student.home.write_lab("colors", &LAB.replacen("setup:\n", setup, 1));
+    student.start();
+    student.kubectl("create configmap mine -n used --from-literal=a=b");
+    student.home.run(&["stop"]).exits_with(0).out_has(&["namespace/used"]);
+    let listed = cluster.line("labkit kubectl get namespaces,configmaps -n used -o name").0;
+    assert!(
+        listed.contains("configmap/mine") && !listed.contains("given") && !listed.contains("unused"),
+        "{listed}"
+    );
+}
+
+#[test]
 fn thorough_on_an_own_cluster_an_outage_gives_no_verdict_and_only_check_runs_a_trial() {
     let host = Home::new();
     let cluster = Playground::start(&host, &FLAGS);

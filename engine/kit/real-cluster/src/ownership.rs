@@ -33,11 +33,20 @@ pub(crate) struct Ownership {
     accounts: Mutex<BTreeSet<Account>>,
     /// The UIDs of the new objects that none of these accounts could create.
     cleared: Mutex<BTreeSet<String>>,
+    /// The UIDs of the run's namespaces that have objects of the cluster's owner, and so stay.
+    spared: Mutex<BTreeSet<String>>,
 }
 
 impl Ownership {
     pub fn new(api: ApiServer, mirror: Arc<Mirror>, reservation: Arc<Reservation>) -> Ownership {
-        Ownership { api, mirror, reservation, accounts: Mutex::default(), cleared: Mutex::default() }
+        Ownership {
+            api,
+            mirror,
+            reservation,
+            accounts: Mutex::default(),
+            cleared: Mutex::default(),
+            spared: Mutex::default(),
+        }
     }
 
     /// Returns the objects of the run.
@@ -59,7 +68,8 @@ impl Ownership {
 
     fn new_objects(&self) -> (Vec<Arc<Mirrored>>, Vec<Arc<Mirrored>>) {
         self.reservation.read(|record| {
-            let (mut of_run, mut of_others) = self.mirror.partition_by_descent(&record.uids);
+            let (mut of_run, mut of_others) =
+                self.mirror.partition_by_descent(&(&record.uids - &self.spared.lock()));
             of_run.retain(|object| !record.before.contains(&object.key));
             of_others.retain(|object| is_within_reach(object) && !record.before.contains(&object.key));
             (of_run, of_others)
@@ -184,10 +194,23 @@ impl Ownership {
         Ok(false)
     }
 
+    /// Keeps the namespace of an object, unless the run has created that object.
+    pub fn spare_namespace_of(&self, object: &Mirrored) {
+        if self.reservation.read(|record| record.uids.contains(object.uid())) {
+            return;
+        }
+        if let Some(namespace) = object.namespace().and_then(|name| self.namespace(name)) {
+            self.spared.lock().insert(namespace.uid().to_owned());
+        }
+    }
+
+    fn namespace(&self, name: &str) -> Option<Arc<Mirrored>> {
+        self.mirror.get(&key_in(&folder_of("", "namespaces"), None, name))
+    }
+
     /// Whether a namespace is the run's, so that its objects need no entries in the record.
     pub fn has_namespace(&self, name: &str) -> bool {
-        let namespace = self.mirror.get(&key_in(&folder_of("", "namespaces"), None, name));
-        namespace
+        self.namespace(name)
             .is_some_and(|namespace| self.reservation.read(|record| record.uids.contains(namespace.uid())))
     }
 }

@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use crate::api::ApiServer;
 use crate::cluster::{Notice, Purpose, RealCluster};
 use crate::error::ClusterError;
+use crate::guard::Guard;
 use crate::kinds::{folder_of, key_in};
 use crate::mirror::Mirrored;
 use crate::rules::DEFAULT;
@@ -93,15 +94,23 @@ impl PracticeCluster {
         failures.count
     }
 
-    /// Removes what the lab has made, and frees the cluster. Returns the names of the student's new objects, which stay.
+    /// Removes what the lab has made, and frees the cluster. Returns the names of the student's new objects, which stay
+    /// with their namespaces.
     pub async fn close(&self) -> Result<Vec<String>, ClusterError> {
-        self.cluster.close().await?;
+        let Guard { mirror, ownership, .. } = &*self.cluster.guard;
+        mirror.refresh().await?;
         let created = self.created.lock().clone();
+        for object in
+            created.iter().filter_map(|key| mirror.get(key)).filter(|object| !is_side_effect(object))
+        {
+            ownership.spare_namespace_of(&object);
+        }
+        self.cluster.close().await?;
         let is_in_new_namespace = |object: &Mirrored| {
             let key = |namespace| key_in(&folder_of("", "namespaces"), None, namespace);
             object.namespace().is_some_and(|namespace| created.contains(&key(namespace)))
         };
-        let objects = created.iter().filter_map(|key| self.cluster.guard.mirror.get(key));
+        let objects = created.iter().filter_map(|key| mirror.get(key));
         let named = objects.filter(|object| !is_side_effect(object) && !is_in_new_namespace(object));
         Ok(named.map(|object| object.to_string()).collect())
     }

@@ -15,10 +15,10 @@ use serde_json::{Value, json};
 
 use crate::api::{ApiServer, JSON_PATCH, parse};
 use crate::error::ClusterError;
-use crate::kinds::{Kind, folder_of, key_in};
+use crate::kinds::{Kind, folder_of};
 use crate::mirror::Mirror;
 use crate::ownership::Ownership;
-use crate::rules::{DEFAULT, OPEN_CLUSTER_KINDS, STUDENT};
+use crate::rules::{OPEN_CLUSTER_KINDS, STUDENT};
 use crate::target::Target;
 
 /// The ClusterRole that is bound in each open namespace.
