@@ -197,6 +197,21 @@ test("a lab refuses to import the work of a newer release, and keeps its own", T
   assert.match(await student.download(() => student.choose("Export work")), /color blue/);
 });
 
+test("a second student in a browser does not get the work of the first one", async (context) => {
+  const student = await newStudent(context);
+  await seed(student, {}, { [NAME]: SAVED });
+  const field = student.page.getByLabel("Student ID");
+  const enter = (id) => field.fill(id).then(() => field.blur());
+  const change = (id) => Promise.all([student.page.waitForEvent("load"), enter(id)]);
+  await enter("20260001");
+  await change("lee");
+  await student.press("Download the whole course");
+  await student.sees(".work-status", /no .*work/i);
+  await change("20260001");
+  const zip = await fileOf(student, "Download the whole course");
+  assert.deepEqual(Object.keys(unzipSync(zip.buffer)), [`${NAME}.labkit.json`]);
+});
+
 test("the download has the student's name and the exports, and restores the work", async (context) => {
   const student = await newStudent(context);
   await seed(student, {}, { [NAME]: SAVED, [`other-book/${NAME}`]: SAVED });

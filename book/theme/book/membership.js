@@ -16,8 +16,17 @@ export const member = isCopy ? null : JSON.parse(stored(MEMBER_KEY) ?? "null");
 /** `labkit book serve` has the lecturer's book at another address in each run. */
 const bookPath = siteUrl.pathname.replace(/^\/lecturer\/[0-9a-f]{40}\/$/, "/");
 
+/** The key of {@link sharedBrowser}. */
+export const STUDENTS_KEY = `labkit-students:${bookPath}`;
+
+/**
+ * Outside a class, the storage path of each student ID that was entered in this browser, and the path that is in use.
+ * @returns {{ paths: [string, string][], current: string }}
+ */
+export const sharedBrowser = () => ({ paths: [], current: bookPath, ...JSON.parse(stored(STUDENTS_KEY) ?? "{}") });
+
 /**
  * The part of a storage key that tells whose work it is. Several books can share an origin, and several students a
  * browser. A page can therefore only read, and send, the work of its own member.
  */
-export const storagePath = member ? `${classUrl.pathname}@${encodeURIComponent(member.id)}/` : bookPath;
+export const storagePath = member ? `${classUrl.pathname}@${encodeURIComponent(member.id)}/` : sharedBrowser().current;

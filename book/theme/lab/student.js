@@ -1,6 +1,6 @@
 // The reader's student ID, which is remembered for each course, and the field in which it is entered.
 
-import { member } from "../book/membership.js";
+import { member, STUDENTS_KEY, sharedBrowser, storagePath } from "../book/membership.js";
 import { t } from "../book/messages.js";
 import { element, siteUrl, store, stored } from "../book/page.js";
 import { askToChoose } from "./controls.js";
@@ -21,15 +21,53 @@ function keyOf({ isNative }) {
   return `${SHARED_KEY}:${course ?? ""}`;
 }
 
+/** @param {Host} host */
+const rememberedId = (host) => stored(keyOf(host)) ?? stored(SHARED_KEY) ?? "";
+
 /** Returns the ID, or an empty string. @param {Host} host */
-export const studentId = (host) => member?.id ?? entered ?? stored(keyOf(host)) ?? stored(SHARED_KEY) ?? "";
+export const studentId = (host) => member?.id ?? entered ?? rememberedId(host);
 
 /** @param {Host} host @param {string} id */
-export function rememberStudent(host, id) {
-  if (member) return;
+function remember(host, id) {
   entered = id;
   store(keyOf(host), id);
   if (field && field.value.trim() !== id) field.value = id;
+}
+
+/** Gives the work in use to an ID, as a correction does. @param {Host} host @param {string} id */
+export function rememberStudent(host, id) {
+  if (member) return;
+  remember(host, id);
+  const paths = new Map(sharedBrowser().paths);
+  if (host.isNative || paths.has(id.toLowerCase())) return;
+  const others = [...paths].filter(([, path]) => path !== storagePath);
+  store(STUDENTS_KEY, JSON.stringify({ paths: [...others, [id.toLowerCase(), storagePath]], current: storagePath }));
+}
+
+/** Turns to the work of an ID. The first one gets what the browser has already. @param {Host} host @param {string} id */
+function changeStudent(host, id) {
+  const earlier = rememberedId(host).toLowerCase();
+  remember(host, id);
+  if (host.isNative) return;
+  const paths = new Map(sharedBrowser().paths);
+  if (earlier && !paths.has(earlier)) paths.set(earlier, storagePath);
+  let current = storagePath;
+  if (id) {
+    const isTaken = [...paths.values()].includes(storagePath);
+    current = paths.get(id.toLowerCase()) ?? (isTaken ? `${siteUrl.pathname}@student-${Date.now()}/` : storagePath);
+    paths.set(id.toLowerCase(), current);
+  }
+  // Every module has computed its keys from the earlier path.
+  if (store(STUDENTS_KEY, JSON.stringify({ paths: [...paths], current })) && current !== storagePath) location.reload();
+}
+
+/** Makes a field choose whose work the page shows. @param {HTMLInputElement} input @param {Host} host */
+export function chooseStudentWith(input, host) {
+  if (member) return;
+  input.addEventListener("input", () => {
+    entered = input.value.trim();
+  });
+  input.addEventListener("change", () => changeStudent(host, input.value.trim()));
 }
 
 /** Merged work cannot be separated again, so the reader decides about another ID. @param {string} other @param {string} own */
@@ -52,7 +90,7 @@ export function studentInput(value, isRequired) {
 /** Creates the field beside the start button. @param {Host} host @param {boolean} isRequired */
 export function studentField(host, isRequired) {
   const input = studentInput(studentId(host), isRequired);
-  input.addEventListener("input", () => rememberStudent(host, input.value.trim()));
+  chooseStudentWith(input, host);
   field = input;
   const help = isRequired
     ? t("Check your ID before you start: the exam is graded with the values that belong to it.")

@@ -9,7 +9,7 @@ import { button, download, messageOf, prose, redraw } from "../lab/controls.js";
 import { findHost } from "../lab/host.js";
 import { askToKeep } from "../lab/keeping.js";
 import { listWork } from "../lab/storage.js";
-import { rememberStudent, studentId, studentInput } from "../lab/student.js";
+import { chooseStudentWith, studentId, studentInput } from "../lab/student.js";
 import { unavailableNotice } from "../lab/unavailable.js";
 import { readLabs, writeBackup, zipExports } from "./backup.js";
 import { courseLinks } from "./next-lab.js";
@@ -40,7 +40,7 @@ export async function mount(place) {
     return;
   }
   const input = studentInput(studentId(host), true);
-  input.addEventListener("input", () => rememberStudent(host, input.value.trim()));
+  chooseStudentWith(input, host);
   const drills = drillsSection();
   const problems = element("div", {});
   const latest = element("div", { class: "work-latest" });

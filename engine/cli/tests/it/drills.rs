@@ -199,6 +199,21 @@ fn a_cause_is_drawn_again_until_it_is_repaired_without_giving_up() {
 }
 
 #[test]
+fn students_on_one_account_have_their_own_practice_exams() {
+    let home = course();
+    let plan =
+        "drills: 3\nminutes: 30\npassPercent: 66\ndomains: [{title: Doors, weight: 1, topics: [door, gate]}]";
+    home.write("drills/exam.yaml", format!("{HEAD}kind: DrillExam\n{plan}\n"));
+    let run = |student: &str, words: &[&str]| home.run_with("LABKIT_STUDENT", student, words).exits_with(0);
+    run("1001", &["drill", "--exam"]);
+    run("1001", &["next"]).out_has(&["question 2 of 3"]);
+    run("1001", &["stop"]);
+    run("1002", &["drill", "--exam", "--fresh"]).out_has(&["question 1 of 3"]);
+    run("1002", &["stop"]);
+    run("1001", &["drill", "--exam"]).out_has(&["question 2 of 3"]);
+}
+
+#[test]
 fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
     let home = course();
     let plan = |topic: &str| {

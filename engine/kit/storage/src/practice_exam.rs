@@ -1,5 +1,5 @@
-//! Stores the practice exam as a folder in the data folder, so that any terminal can continue it. A user has one exam at a
-//! time, and the last one that has ended.
+//! Stores the practice exam as a folder in the data folder, so that any terminal can continue it. A student has one exam at a
+//! time, and the last one that has ended. The folders of further students on the account have a number.
 
 use std::fs;
 use std::io;
@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::course_key::CourseKey;
+use crate::current_student;
 use crate::files::{cannot_read, cannot_write, write_file};
 use crate::lab_state::LabState;
 use crate::real_time;
@@ -21,10 +22,15 @@ use crate::state::State;
 
 const FILE: &str = "exam.json";
 
+/// The most students whose exams one account keeps apart.
+const STUDENTS_MAX: usize = 500;
+
 /// The content of `exam.json`, and the folder that has it.
 #[derive(Serialize, Deserialize)]
 pub struct SavedExam {
     pub course: CourseKey,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    student: Option<String>,
     #[serde(flatten)]
     pub exam: PracticeExam,
     #[serde(skip)]
@@ -34,7 +40,8 @@ pub struct SavedExam {
 impl SavedExam {
     /// Stores a new exam in place of the one that is in progress.
     pub fn create(course: CourseKey, exam: PracticeExam) -> Result<SavedExam, Failure> {
-        let saved = SavedExam { course, exam, folder: State::open()?.drill_exam() };
+        let student = current_student::id(&course);
+        let saved = SavedExam { course, student, exam, folder: own_folder(&State::open()?.drill_exam()) };
         remove_folder(&saved.folder)?;
         saved.save()?;
         Ok(saved)
@@ -42,13 +49,13 @@ impl SavedExam {
 
     /// Loads the exam that is in progress.
     pub fn in_progress() -> Result<Option<SavedExam>, Failure> {
-        let folder = State::open()?.drill_exam();
+        let folder = own_folder(&State::open()?.drill_exam());
         SavedExam::read(folder).map_err(|failure| failure.next(SavedExam::start_over_advice()))
     }
 
     /// Loads the last exam that has ended. Fails if there is none.
     pub fn last_ended() -> Result<SavedExam, Failure> {
-        let folder = State::open()?.ended_drill_exam();
+        let folder = own_folder(&State::open()?.ended_drill_exam());
         SavedExam::read(folder)?.ok_or_else(|| {
             Failure::usage(text!("you have not finished a practice exam")).next("labkit drill --exam")
         })
@@ -69,13 +76,18 @@ impl SavedExam {
         Ok(Some(SavedExam { folder, ..saved }))
     }
 
+    fn is_of_other_student(&self) -> bool {
+        let ids = self.student.as_ref().zip(current_student::id(&self.course));
+        ids.is_some_and(|(owner, current)| !owner.eq_ignore_ascii_case(&current))
+    }
+
     pub fn save(&self) -> Result<(), Failure> {
         write_file(&self.folder.join(FILE), json!(self).to_string(), Access::Private)
     }
 
     /// Makes this exam the last one that has ended.
     pub fn archive(&self) -> Result<(), Failure> {
-        let ended = State::open()?.ended_drill_exam();
+        let ended = own_folder(&State::open()?.ended_drill_exam());
         remove_folder(&ended)?;
         fs::rename(&self.folder, &ended).map_err(|error| cannot_write(&ended, &error))
     }
@@ -115,6 +127,21 @@ impl SavedExam {
         }
         Ok(())
     }
+}
+
+/// Returns the one of `FIRST`, `FIRST-2` and so on that has the current student's exam, or else the first free one.
+fn own_folder(first: &Path) -> PathBuf {
+    let numbered = (2..=STUDENTS_MAX).map(|number| PathBuf::from(format!("{}-{number}", first.display())));
+    let mut free = None;
+    for folder in [first.to_owned()].into_iter().chain(numbered) {
+        match SavedExam::read(folder.clone()) {
+            Ok(None) => free = free.or(Some(folder)),
+            Ok(Some(saved)) if saved.is_of_other_student() => {}
+            // A damaged file is reported when it is read again.
+            Ok(Some(_)) | Err(_) => return folder,
+        }
+    }
+    free.unwrap_or_else(|| first.to_owned())
 }
 
 fn remove_folder(folder: &Path) -> Result<(), Failure> {
