@@ -237,6 +237,6 @@ pub struct WorkerArguments {
     #[arg(long)]
     pub command: bool,
     /// Replay one submission for another command than `labkit grade`.
-    #[arg(long, conflicts_with = "command")]
+    #[arg(long, hide = true, conflicts_with = "command")]
     pub single: bool,
 }
