@@ -201,7 +201,9 @@ test("a second student in a browser does not get the work of the first one", asy
   const student = await newStudent(context);
   await seed(student, {}, { [NAME]: SAVED });
   const field = student.page.getByLabel("Student ID");
+  /** @param {string} id */
   const enter = (id) => field.fill(id).then(() => field.blur());
+  /** @param {string} id */
   const change = (id) => Promise.all([student.page.waitForEvent("load"), enter(id)]);
   await enter("20260001");
   await change("lee");
