@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_checks::{Check, Settling, Task, YOUR_TURN};
-use labkit_cluster::node::UnknownImages;
+use labkit_cluster::node::{ImageName, UnknownImages};
 use labkit_notation::template::{Pass, substitute};
 use labkit_run::{MASK, Secrets};
 use labkit_steps::{DISRUPTIONS, Step};
@@ -26,6 +26,12 @@ impl Lab {
                 self.submission.allow.retain(|verb| verb != "program");
             }
             self.cluster.unknown_images.get_or_insert(UnknownImages::Refused);
+        }
+        if let Some(built) = self.real_cluster.as_ref().and_then(|spec| spec.image.as_deref()) {
+            let repository = |name: &str| ImageName::parse(name).ok().map(|name| name.repository);
+            for (name, image) in &mut self.cluster.images {
+                image.pull.is_loaded = repository(name) == repository(built);
+            }
         }
         for check in self.tasks.iter_mut().flat_map(|task| &mut task.checks) {
             check.pass_on_object(None);

@@ -148,6 +148,9 @@ pub struct Pull {
     /// The reason why the image cannot be pulled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fails: Option<PullFailure>,
+    /// Whether the student builds the image and loads it into the nodes, so that it needs no pull.
+    #[serde(skip)]
+    pub is_loaded: bool,
 }
 
 /// Why an image cannot be pulled.
@@ -373,7 +376,7 @@ impl Catalogue {
                     if repository.contains("distroless") && !is_debug { Shell::None } else { Shell::Bash };
                 let unknown = || Image { is_unknown: true, shell, ..Image::default() };
                 Cow::Owned(Image {
-                    pull: Pull { takes: None, fails },
+                    pull: Pull { fails, ..Pull::default() },
                     ..image.cloned().unwrap_or_else(unknown)
                 })
             }

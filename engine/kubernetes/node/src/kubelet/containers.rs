@@ -192,7 +192,7 @@ impl PodWorker {
         let is_latest = image.to_string().ends_with(":latest");
         let policy = policy.unwrap_or(if is_latest { "Always" } else { "IfNotPresent" });
         match (policy, is_there) {
-            ("Never", false) => {
+            ("Never", false) if !machine.image(&image).pull.is_loaded => {
                 let message = format!("Container image \"{text}\" is not present with pull policy of Never");
                 self.set_obstacle(own, Some(StartObstacle::ImageAbsent));
                 let waiting = Waiting { reason: "ErrImageNeverPull", message: message.clone() };
