@@ -345,7 +345,10 @@ fn machines(world: &World, spec: &ClusterSpec) -> BTreeMap<String, Machine> {
 
 fn targets(spec: &ClusterSpec, etcd: Option<&Etcd>) -> Vec<Target> {
     let members = etcd.map_or_else(Vec::new, Etcd::members);
-    let members = members.into_iter().map(|member| Target::Etcd(member.name));
+    members.into_iter().map(|member| Target::Etcd(member.name)).chain(targets_besides_etcd(spec)).collect()
+}
+
+pub(crate) fn targets_besides_etcd(spec: &ClusterSpec) -> Vec<Target> {
     let servers = (0..spec.api_server.as_ref().map_or(0, |spec| spec.replicas)).map(Target::ApiServer);
     let managers =
         (0..spec.controller_manager.as_ref().map_or(0, |spec| spec.replicas)).map(Target::ControllerManager);
@@ -357,5 +360,5 @@ fn targets(spec: &ClusterSpec, etcd: Option<&Etcd>) -> Vec<Target> {
         let plugins = node_plugins::targets(spec, &node);
         [Target::Node(node.clone())].into_iter().chain(plugins).chain([Target::Kubelet(node)]).chain(proxy)
     });
-    members.chain(servers).chain(managers).chain(schedulers).chain(cloud).chain(nodes).collect()
+    servers.chain(managers).chain(schedulers).chain(cloud).chain(nodes).collect()
 }

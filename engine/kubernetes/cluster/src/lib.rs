@@ -86,7 +86,7 @@ pub use container_programs::etcdctl::RealSleep;
 pub use container_programs::kubectl::steps::OutsideKubectl;
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
-pub use faults::{Fault, FaultError, InjectedFault};
+pub use faults::{EtcdMembers, Fault, FaultError, InjectedFault};
 pub use gaps::ObjectGap;
 pub use gateway::DEFINITIONS as GATEWAY_DEFINITIONS;
 pub use image::ClusterImage;

@@ -1,6 +1,7 @@
 //! Validates a task beyond its JSON schema: its faults, its hints, and how its checks are put together.
 
 use labkit_checks::{Check, Ground, MAY_CHANGE, Task, Timing, TrialCheck};
+use labkit_cluster::EtcdMembers;
 use labkit_notation::document::{Part, list_of};
 use labkit_run::{Validator, exclusive_fields};
 use labkit_text::text;
@@ -17,7 +18,7 @@ pub(super) fn validate_task(validator: &mut Validator<'_>, at: &str, task: &Task
         }
     }
     validate_unique(validator, &text!("check"), ids);
-    validate_faults(validator, at, task);
+    validate_faults(validator, at, task, lab);
     validate_changes(validator, at, task);
     validate_hints(validator, at, task);
     for (index, check) in task.checks.iter().enumerate() {
@@ -34,7 +35,10 @@ fn check_ids(task: &Task) -> Vec<&str> {
     task.checks.iter().map(|check| check.id.as_str()).collect()
 }
 
-fn validate_faults(validator: &mut Validator<'_>, at: &str, task: &Task) {
+fn validate_faults(validator: &mut Validator<'_>, at: &str, task: &Task, lab: &Lab) {
+    // Only the student's work or a command of the setup can add a member to etcd.
+    let is_first = lab.tasks.first().is_some_and(|first| first.id == task.id);
+    let has_commands = lab.setup_steps().any(|step| step.etcdctl.is_some() || step.node.is_some());
     for (index, fault) in task.faults.iter().enumerate() {
         let at = format!("{at}/faults/{index}");
         if fault.at.is_none() && fault.when.is_none() {
@@ -46,6 +50,9 @@ fn validate_faults(validator: &mut Validator<'_>, at: &str, task: &Task) {
             validator.condition(&format!("{at}/when"), when);
         }
         fault.validate_times(&at, validator);
+        let may_have_joined = !is_first || has_commands || fault.when.is_some();
+        let members = if may_have_joined { EtcdMembers::Unknown } else { EtcdMembers::OfSpec };
+        fault.validate_target(&at, members, validator);
     }
 }
 

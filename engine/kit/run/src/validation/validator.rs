@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use labkit_api::selector::{FieldSelector, LabelSelector};
-use labkit_cluster::ClusterSpec;
+use labkit_cluster::{ClusterSpec, EtcdMembers, Fault};
 use labkit_notation::cel::Condition;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::{Document, PROBLEMS_MAX, Part, did_you_mean, suggestion};
@@ -27,6 +27,7 @@ pub struct Validator<'a> {
     pub document: &'a Document,
     pub names: KnownNames,
     pub document_kind: DocumentKind,
+    cluster: ClusterSpec,
     has_api_server: bool,
     has_dns: bool,
     /// Whether the API server has an authorization mode other than AlwaysAllow.
@@ -53,6 +54,7 @@ impl<'a> Validator<'a> {
             document,
             names,
             document_kind,
+            cluster: cluster.clone(),
             has_api_server: cluster.api_server.is_some(),
             has_dns: cluster.network.as_ref().is_some_and(|network| network.dns),
             authorizes: authorizes(cluster),
@@ -176,6 +178,13 @@ impl<'a> Validator<'a> {
                  to its apiServer"
             );
             self.report(at, message);
+        }
+    }
+
+    /// Reports a fault that cannot find its target.
+    pub fn fault(&mut self, at: &str, fault: &Fault, members: EtcdMembers) {
+        if let Err(error) = fault.validate(&self.cluster, members) {
+            self.report(at, error.text());
         }
     }
 

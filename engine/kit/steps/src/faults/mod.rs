@@ -3,9 +3,10 @@
 mod kinds;
 pub mod schedule;
 
+use labkit_cluster::EtcdMembers;
 use labkit_notation::cel::Condition;
 use labkit_notation::duration::LabDuration;
-use labkit_notation::template::plain_text;
+use labkit_notation::template::{contains_template, plain_text};
 use labkit_run::{Validator, exclusive_fields, verbs};
 
 use crate::fault_verb::FaultVerb;
@@ -91,6 +92,13 @@ impl FaultSpec {
     pub fn validate_times(&self, at: &str, validator: &mut Validator<'_>) {
         if self.lasts.is_some() && self.heal_at.is_some() {
             validator.report(at, exclusive_fields("for", "healAt"));
+        }
+    }
+
+    /// Reports a target that the lab's cluster does not have. A template has its value only when the lab runs.
+    pub fn validate_target(&self, at: &str, members: EtcdMembers, validator: &mut Validator<'_>) {
+        if !contains_template(&serde_json::json!(self)[self.verb_name()]) {
+            validator.fault(&format!("{at}/{}", self.verb_name()), &self.as_verb().fault(), members);
         }
     }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_cluster::EtcdMembers;
 use labkit_run::state::Run;
 use labkit_run::{DocumentKind, StepResult, Validator};
 use labkit_text::text;
@@ -36,5 +37,9 @@ impl StepVerb for FaultSpec {
             validator.report(at, message);
         }
         self.validate_times(at, validator);
+        // A student's fault with a wrong target is a step that has failed.
+        if validator.document_kind == DocumentKind::Lab {
+            self.validate_target(at, EtcdMembers::Unknown, validator);
+        }
     }
 }

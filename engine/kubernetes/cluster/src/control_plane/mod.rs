@@ -43,9 +43,9 @@ pub(crate) use self::audit::log_files;
 #[cfg(feature = "edge")]
 pub(crate) use self::certificates::server_tls;
 pub(crate) use self::certificates::{
-    Caller, Certificates, EtcdHandshake, EtcdPeers, SavedFile, SecuredServers, authenticate_at_kubelet,
-    connect_to_etcd, expire, readers, restore, set_wrong_names, swap_authority, unauthorized, user_of,
-    verify_api_server,
+    AUTHORITIES_IN_USE, CLIENTS, Caller, Certificates, EtcdHandshake, EtcdPeers, SERVERS, SavedFile,
+    SecuredServers, authenticate_at_kubelet, connect_to_etcd, expire, readers, restore, set_wrong_names,
+    swap_authority, unauthorized, user_of, verify_api_server,
 };
 pub(crate) use self::files::write as write_files;
 pub(crate) use self::kube_proxy::install as install_kube_proxy;

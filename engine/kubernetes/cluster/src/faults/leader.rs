@@ -7,7 +7,7 @@ use crate::cluster::Cluster;
 use crate::target::Target;
 
 /// Components with leader election, and the names of their Leases.
-const ELECTED: [(&str, &str); 2] =
+pub(super) const ELECTED: [(&str, &str); 2] =
     [("controllerManager", "kube-controller-manager"), ("scheduler", "kube-scheduler")];
 
 /// How long a new cluster waits for leaders. Without leader election there are none.

@@ -11,6 +11,7 @@ mod link;
 mod memory;
 mod pause;
 mod power;
+mod validation;
 
 use std::time::Duration;
 
@@ -26,6 +27,8 @@ use crate::control_plane::SavedFile;
 use crate::link_faults::WriteFault;
 use crate::process;
 use crate::target::Target;
+
+pub use validation::EtcdMembers;
 
 /// A fault and its target. A target is a name or a role (`etcd/leader`), a link is `a | b, c`.
 #[derive(Debug, Clone, PartialEq)]

@@ -39,7 +39,10 @@ pub(super) use self::install::install;
 pub(crate) use self::of_programs::{connect_to_etcd, user_of, verify_api_server};
 pub(super) use self::phase::create_missing;
 pub(super) use self::renewal::{Expiration, Renewal, expirations, renew, renewable};
-pub(crate) use self::replacement::{SavedFile, expire, readers, restore, set_wrong_names, swap_authority};
+pub(crate) use self::replacement::{
+    AUTHORITIES_IN_USE, CLIENTS, SERVERS, SavedFile, expire, readers, restore, set_wrong_names,
+    swap_authority,
+};
 pub(crate) use self::to_api_servers::{Caller, SecuredServers, unauthorized};
 pub(super) use self::to_etcd::find_etcd;
 pub(crate) use self::to_etcd::{EtcdHandshake, EtcdPeers};

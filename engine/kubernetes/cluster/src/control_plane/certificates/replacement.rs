@@ -20,9 +20,9 @@ pub(crate) struct SavedFile {
 }
 
 /// The certificates that a fault can replace, and the components that use them.
-const AUTHORITIES_IN_USE: [&str; 2] = ["ca", "etcd-ca"];
-const SERVERS: [&str; 3] = ["apiserver", "etcd-server", "etcd-peer"];
-const CLIENTS: [&str; 4] =
+pub(crate) const AUTHORITIES_IN_USE: [&str; 2] = ["ca", "etcd-ca"];
+pub(crate) const SERVERS: [&str; 3] = ["apiserver", "etcd-server", "etcd-peer"];
+pub(crate) const CLIENTS: [&str; 4] =
     ["apiserver-etcd-client", "apiserver-kubelet-client", "controller-manager.conf", "scheduler.conf"];
 
 /// How long ago an expired certificate began and ended.
