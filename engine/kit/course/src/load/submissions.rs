@@ -10,6 +10,7 @@ use labkit_notation::template;
 use labkit_text::text;
 use serde_json::Value;
 
+use super::edits::items;
 use super::manifests::{Homework, manifest_files};
 use super::names::known_names;
 use super::program_edits::Originals;
@@ -171,7 +172,11 @@ fn load(
     originals: Option<Originals<'_>>,
 ) -> Result<Submission, Vec<Diagnostic>> {
     let path = join(folder, "submission.yaml");
-    let loaded: LoadedFile<Submission> = reader::read(files, &path, FileKind::Submission, &BTreeMap::new())?;
+    let loaded: LoadedFile<Submission> =
+        reader::read_with(files, &path, FileKind::Submission, |_, value| {
+            cut_to_remaining_tasks(value, lab);
+            Ok(BTreeMap::new())
+        })?;
     let (value, of_files) = inline::embed_files(files, folder, originals, &loaded);
     let mut problems = references::check_submission(&loaded, &value, lab);
     if author == Author::Course {
@@ -183,6 +188,35 @@ fn load(
         Ok(serde_json::from_value(value).expect("the submission was valid before its files were embedded"))
     } else {
         Err(problems)
+    }
+}
+
+/// Removes the recorded work on the last tasks and on the questions that the lab has lost since.
+fn cut_to_remaining_tasks(submission: &mut Value, lab: &Lab) {
+    if !submission["played"].is_object() {
+        return;
+    }
+    let tasks = submission["played"]["tasks"].clone();
+    cut_run(submission, &tasks, lab);
+    for run in items(&mut submission["played"], "earlierRuns") {
+        let tasks = run["tasks"].clone();
+        cut_run(run, &tasks, lab);
+    }
+}
+
+/// Cuts the `steps` and `answers` of a run in which the student has begun these tasks.
+fn cut_run(run: &mut Value, begun_tasks: &Value, lab: &Lab) {
+    let ids = begun_tasks.as_array().into_iter().flatten().map(|task| &task["id"]);
+    let is_gone = |id: &&Value| id.as_str().is_some_and(|id| lab.task(id).is_none());
+    let removed_ids: Vec<&Value> = ids.skip(lab.tasks.len()).filter(is_gone).collect();
+    if let Some(Value::Array(steps)) = run.get_mut("steps")
+        && let Some(first) = steps.iter().position(|step| removed_ids.contains(&&step["task"]))
+    {
+        steps.truncate(first);
+    }
+    if let Some(Value::Object(answers)) = run.get_mut("answers") {
+        let questions = lab.answer_ids();
+        answers.retain(|id, _| questions.contains(&id.as_str()));
     }
 }
 
