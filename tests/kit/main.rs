@@ -12,6 +12,7 @@ mod drills;
 mod exact_replay;
 mod files_and_scripts;
 mod findings;
+mod free_names;
 mod goals;
 mod going_back;
 mod identities;

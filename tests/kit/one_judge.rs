@@ -1,6 +1,6 @@
 //! Makes labs from `testdata/tasks.yaml`, which has every verb of checks, and works through them with random pauses. The
 //! steps get the points that they deserve live, after a resume and in grading, however long the student waits after them,
-//! and however the task ends. `LABKIT_SEEDS` sets the number of histories, and `LABKIT_PLAY` the first one.
+//! whatever objects are left over, and however the task ends. `LABKIT_SEEDS` sets the number of histories, and `LABKIT_PLAY` the first one.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,6 +28,13 @@ const TASKS: &str = include_str!("testdata/tasks.yaml");
 
 /// The longest pauses, in milliseconds, of which one is drawn after the last step of a task.
 const WAITS_MS: [u64; 6] = [0, 0, 300, 5_000, 60_000, 400_000];
+
+/// Commands of an earlier attempt, whose objects no check is about.
+const LEFTOVERS: [&str; 3] = [
+    "kubectl create configmap NAME",
+    "kubectl create deployment NAME --image=nginx",
+    "kubectl run NAME --image=busybox -- sleep 30",
+];
 
 /// A task of the file, with the way that the student takes.
 struct DrawnTask {
@@ -115,7 +122,11 @@ fn draw_tasks(history: u64, rng: &mut Rng) -> Vec<DrawnTask> {
             check["title"] = json!("A check");
             check["points"] = json!(1);
         }
-        let actions = way["does"].as_array().unwrap().clone();
+        let mut actions = way["does"].as_array().unwrap().clone();
+        if rng.gen_bool(0.25) {
+            let leftover = LEFTOVERS.choose(rng).unwrap().replace("NAME", &format!("old-{index}"));
+            actions.insert(0, json!({"run": leftover}));
+        }
         DrawnTask { name, task, actions, points: way["points"].as_u64().unwrap() as u32 }
     };
     kinds.into_iter().enumerate().map(draw).collect()
@@ -129,15 +140,20 @@ fn without_checks(drawn: &DrawnTask) -> Value {
 }
 
 fn lab_of(tasks: &[DrawnTask], definition: fn(&DrawnTask) -> Value) -> LabFolder {
+    lab_with_tasks(&tasks.iter().map(definition).collect::<Vec<_>>())
+}
+
+pub fn lab_with_tasks(tasks: &[Value]) -> LabFolder {
     let lab = json!({
         "apiVersion": "labkit.dev/v1", "kind": "Lab", "metadata": {"name": "made"}, "title": "Made", "minutes": 1,
         "cluster": {
             "etcd": {"members": 1}, "apiServer": {"flags": {"authorization-mode": "Node,RBAC"}},
             "controllerManager": {}, "scheduler": {}, "nodes": {"count": 1}, "network": {},
         },
-        "tasks": tasks.iter().map(definition).collect::<Vec<_>>(),
+        "tasks": tasks,
     });
-    let page: String = tasks.iter().map(|task| format!("{{{{task {}}}}}\n", task.name)).collect();
+    let page: String =
+        tasks.iter().map(|task| format!("{{{{task {}}}}}\n", task["id"].as_str().unwrap())).collect();
     let files = [("lab.yaml", serde_yaml::to_string(&lab).unwrap()), ("README.md", page)];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into());
     load_lab(&files, "").unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, Language::En)))

@@ -151,3 +151,47 @@ release:
   ways:
     - {points: 1, does: [run: helm install NAME nginx --repo https://charts.example.com --set replicaCount=COUNT]}
     - {points: 0, does: [run: helm install NAME nginx --repo https://charts.example.com --set replicaCount=0]}
+crash-loop:
+  checks:
+    - exec: {in: deployment/NAME, command: "true"}
+    - cel: {cel: "d.?status.?readyReplicas.orValue(0) == 1", objects: {d: deployment/NAME}}
+    - resource: {of: deployment/NAME, object: {status: {readyReplicas: 1}}}
+    - all: [runs: deployment/NAME, logs: {of: deployment/NAME, output: {contains: up}}]
+    - {when: [replacePods], pods: {of: deployment/NAME, are: Ready}}
+    # The script tests that the Deployment in $WORKLOAD has a ready pod.
+    - script: {file: verify.sh, env: {WORKLOAD: NAME}, base64: dGVzdCAiJChrdWJlY3RsIGdldCBkZXBsb3ltZW50ICIkV09SS0xPQUQiIC1vIGpzb25wYXRoPSJ7LnN0YXR1cy5yZWFkeVJlcGxpY2FzfSIpIiA9IDE=}
+  ways:
+    - {points: 6, does: [run: kubectl create deployment NAME --image=busybox -- sh -c 'echo up; sleep 86400']}
+    - {points: 0, does: [run: kubectl create deployment NAME --image=busybox -- sh -c 'echo up; sleep SECONDS']}
+late-error:
+  checks:
+    - logs: {of: pod/NAME, output: {contains: started, excludes: error}}
+    - logs: {of: pod/NAME, output: {contains: started}}
+  ways:
+    - {points: 2, does: [run: kubectl run NAME --image=busybox -- sh -c 'echo started; sleep 86400']}
+    - {points: 1, does: [run: kubectl run NAME --image=busybox -- sh -c 'echo started; sleep SECONDS; echo error; sleep 86400']}
+late-damage:
+  setup: [kubectl: create deployment NAME --image=nginx, wait: 10s]
+  checks:
+    - has: {of: deployment/NAME, fields: {spec: {template: {spec: {containers: [image: busybox]}}}}}
+    - {throughout: task, available: {of: deployment/NAME}}
+    - changed: {of: pods -l app=NAME, how: deleted, is: 0}
+  ways:
+    - points: 1
+      does:
+        - run: 'kubectl patch deployment NAME -p ''{"spec": {"template": {"spec": {"containers": [{"name": "nginx", "image": "busybox", "args": ["sleep", "SECONDS"]}]}}}}'''
+passing-moment:
+  setup: [kubectl: run NAME --image=busybox -- sleep 86400, wait: 10s]
+  checks:
+    - pods: {of: pod/NAME, are: Terminating}
+    - has: secret/NAME
+  ways:
+    - {points: 1, does: [run: kubectl delete pod NAME --wait=false]}
+outdated-answer:
+  setup: [kubectl: create deployment NAME --image=nginx --replicas=COUNT]
+  checks:
+    - answer: {id: NAME, equals: {cel: d.spec.replicas, objects: {d: deployment/NAME}}}
+    - has: {of: deployment/NAME, fields: {spec: {replicas: 0}}}
+  ways:
+    - {points: 2, does: [answer: "COUNT", run: kubectl scale deployment NAME --replicas=0]}
+    - {points: 1, does: [answer: "COUNT", answer: "7", run: kubectl scale deployment NAME --replicas=0]}

@@ -1,5 +1,5 @@
 //! Judges a task by what becomes of its cluster if nobody touches it. A check that fails gets time until the cluster has
-//! come to rest, and a check of a state passes only if the state lasts.
+//! come to rest, and a check of a state passes only if the state lasts. Trials and real clusters use the same functions.
 //!
 //! These functions let minutes pass, so they need a cluster that nobody uses afterwards, such as a copy or a replay.
 
@@ -11,14 +11,16 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Shared, join_all};
 use labkit_api::duration::format_duration;
 use labkit_run::rest::{REST_WAIT_MAX, await_rest, stored_objects};
-use labkit_run::state::Run;
+use labkit_run::state::{Audience, Run};
 use labkit_text::text;
 use serde_json::Value;
 
 use crate::check::{Check, Timing};
+use crate::check_verb::{Input, Sort};
 use crate::task::Task;
-use crate::timing::{Judgement, Watches, evaluate_once};
+use crate::timing::{Judgement, Watch, Watches, evaluate_once};
 use crate::unrest::{restless_object, restless_pod};
+use crate::verbs::outcomes::SETTLING_TIME;
 use crate::verdicts::{judge_now, judge_once};
 
 /// The time that a copy gets to reach the state of its original, once its pods are ready.
@@ -35,20 +37,30 @@ type RestReached<'a> = Shared<BoxFuture<'a, Vec<Value>>>;
 
 /// The verdict at which [`evaluate_until`] returns early.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Until {
+pub(crate) enum Until {
     Passes,
     Fails,
 }
 
 impl Check {
-    /// Whether the check is about a state that has to last.
+    /// Whether the check has to hold for the period of rest. The author can give a state a period of its own.
     pub fn must_last(&self) -> bool {
-        let by_default = match self.timing() {
-            Timing::AtTheEnd | Timing::Eventually(_) => self.as_verb().is_state(),
-            Timing::Always(_) => self.settles && self.as_verb().is_state(),
-            Timing::Never(_) | Timing::Throughout | Timing::Sometime => false,
+        let has_own_period = match self.timing() {
+            Timing::Never(_) => true,
+            Timing::Always(_) => !self.settles && self.at_rest.is_none(),
+            _ => false,
         };
-        self.at_rest.unwrap_or(by_default)
+        self.sort() == Sort::State && !has_own_period && !self.as_verb().changes_only_with_steps()
+    }
+
+    /// Whether a copy of the cluster, which has no history, can show that the check lasts.
+    pub fn is_visible_in_copy(&self) -> bool {
+        let verb = self.as_verb();
+        let mut states = self.parts().iter().filter(|part| part.must_last());
+        verb.sort() == Sort::State
+            && matches!(verb.input(), Input::State | Input::Containers)
+            && self.load.is_none()
+            && states.all(Check::is_visible_in_copy)
     }
 
     /// How long the check has to hold without a break.
@@ -64,18 +76,21 @@ impl Check {
     /// Whether time alone can change this verdict of the check.
     pub fn is_undecided(&self, present: &Judgement) -> bool {
         let has_only_trials = self.has_trial() && self.parts().iter().all(Check::has_trial);
-        if present.is_final || self.answer.is_some() || has_only_trials {
+        if present.is_final || self.sort() == Sort::Answer || has_only_trials {
             return false;
         }
         let may_wait = self.at_rest != Some(false) || self.eventually.is_some();
-        self.must_last() || !self.window().is_zero() || (!present.passed && !self.is_rule() && may_wait)
+        if !present.passed && self.is_rule() {
+            return !self.window().is_zero();
+        }
+        self.must_last() || !self.window().is_zero() || (!present.passed && may_wait)
     }
 }
 
 /// Whether these checks hold in a copy that has just booted, and keep holding.
 pub async fn last_in_copy(copy: &Arc<Run>, checks: &[Check]) -> bool {
     let lasts = async |check: &Check| {
-        let condition = check.without_trials();
+        let condition = check.lasting_part();
         evaluate_until(copy, &condition, Until::Passes, COPY_WAIT).await.passed
             && evaluate_until(copy, &condition, Until::Fails, check.holding_time(copy)).await.passed
     };
@@ -95,6 +110,12 @@ pub async fn judge_at_rest(
     if task.is_in_progress(run) {
         task.await_schedule(run).await;
         present = judge_now(run, task, watches).await;
+    }
+    // The verdicts of this moment may be those of a live lab, which does not watch the wait after the last step.
+    for (check, judged) in task.checks.iter().zip(&mut present).filter(|(_, judged)| !judged.passed) {
+        if let Some(earlier) = watches.get(&check.id).and_then(Watch::final_verdict) {
+            *judged = earlier;
+        }
     }
     let rest = await_rest(run).boxed().shared();
     // Each check first gets time to pass, and then has to keep passing. All checks do so at the same time.
@@ -123,30 +144,25 @@ pub async fn judge_at_rest(
     verdicts
 }
 
-/// At the end of a trial, fails the workloads that do not keep running. Its other checks are about the moment after its
-/// steps, unless they ask for rest.
-pub(crate) async fn judge_workloads(
-    run: &Arc<Run>,
-    task: &Task,
-    mut judged: Vec<Judgement>,
-) -> Vec<Judgement> {
-    if judged.iter().any(|judged| !judged.passed) {
-        return judged;
+/// Judges a script. It can change the cluster, so it runs only once if the cluster has come to rest: what it sees then has
+/// lasted.
+pub(crate) async fn judge_script(run: &Arc<Run>, check: &Check) -> Judgement {
+    if !check.must_last() {
+        let judged = evaluate_until(run, check, Until::Passes, SETTLING_TIME.0).await;
+        return Judgement { is_final: true, ..judged };
     }
-    for (check, judged) in task.checks.iter().zip(&mut judged) {
-        if check.at_rest.unwrap_or(check.as_verb().lasts_in_trial() && check.must_last())
-            && let Some(failure) = failure_within(run, check, run.cluster.times().rest_period).await
-        {
-            *judged = failure;
-        }
+    let is_at_rest = await_rest(run).await.is_empty();
+    let mut judged = evaluate_once(run, check).await;
+    if judged.passed && !is_at_rest {
+        judged = failure_within(run, check, check.holding_time(run)).await.unwrap_or(judged);
     }
-    judged
+    Judgement { is_final: true, ..judged }
 }
 
 /// Returns the failure of a check that passes now, if it fails within this time.
 async fn failure_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<Judgement> {
     let began = run.now();
-    let failure = evaluate_until(run, &check.without_trials(), Until::Fails, time).await;
+    let failure = evaluate_until(run, &check.lasting_part(), Until::Fails, time).await;
     if failure.passed {
         return None;
     }
@@ -200,8 +216,11 @@ async fn lasting_failure(
     if !first.passed || !check.is_undecided(&first) {
         return None;
     }
-    let condition = check.without_trials();
+    let condition = check.lasting_part();
     let mut failure = failure_within(run, check, check.holding_time(run)).await?;
+    if check.timing() == Timing::Throughout {
+        return Some(failure);
+    }
     let mut has_passed_again = false;
     while rest.peek().is_none() {
         // A result can change with each evaluation, and time must pass even then.
@@ -217,7 +236,7 @@ async fn lasting_failure(
     let notes = &mut failure.result.finding.notes;
     if has_passed_again {
         notes.extend(restless_object(run, check, &restless));
-    } else if check.is_revealed && check.at_rest.is_none() && check.must_last() {
+    } else if run.audience() == Audience::Author && check.at_rest.is_none() && check.must_last() {
         notes.push(text!("If this state is meant to pass, add `atRest: false` to the check."));
     }
     Some(failure)
@@ -242,7 +261,7 @@ async fn refresh_outdated(
         let is_outdated = if check.answer.is_some() || check.has_trial() {
             has_improved && !earlier.passed
         } else {
-            has_waited && check.is_rule() && !check.is_undecided(earlier)
+            has_waited && check.is_rule() && check.window().is_zero()
         };
         if is_outdated && !earlier.is_final {
             *judged = check.with_explanation(run, judge_once(run, check, watches).await).await;
@@ -262,7 +281,12 @@ async fn await_pass(run: &Arc<Run>, check: &Check, deadline: Duration, rest: &Re
 }
 
 /// Evaluates a check after each change until it has the awaited verdict, or the time is over. Returns the last result.
-async fn evaluate_until(run: &Arc<Run>, check: &Check, until: Until, at_most: Duration) -> Judgement {
+pub(crate) async fn evaluate_until(
+    run: &Arc<Run>,
+    check: &Check,
+    until: Until,
+    at_most: Duration,
+) -> Judgement {
     let deadline = run.now() + at_most;
     let is_duration_explicit = check.always.or(check.never).is_some() || check.at_rest == Some(true);
     let interval = if is_duration_explicit && until == Until::Fails {
@@ -302,7 +326,7 @@ async fn await_change(run: &Run, check: &Check, mut seen: u64, state: Option<Vec
 
 /// What a check depends on, as far as that is cheap to read. For a state, these are at most the stored objects.
 fn observed_state(run: &Run, check: &Check) -> Option<Vec<Bytes>> {
-    let is_state = check.as_verb().is_state() && check.during.is_none();
+    let is_state = check.as_verb().sort() == Sort::State && check.during.is_none();
     match check.deciding_state(run) {
         None if is_state => Some(stored_objects(run)),
         state => state,

@@ -13,7 +13,7 @@ use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 use crate::some::UsedAliases;
 use crate::verbs::during::During;
 use crate::verbs::{
@@ -67,8 +67,8 @@ verbs! {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub partial: bool,
         /// Whether the check has to keep holding when the cluster is left alone. That is the default for checks of objects
-        /// and pods. Set it to false for a state that is meant to pass: the check then counts at the end of the task, or
-        /// within its `eventually`.
+        /// and pods. Set it to false for a state that is meant to pass: it then has to hold only once after the last
+        /// step, within its `eventually`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub at_rest: Option<bool>,
         /// The check gets this much time to become true, even if the cluster comes to rest earlier.
@@ -107,14 +107,9 @@ verbs! {
         /// The values of variants that a report must not show.
         #[serde(skip)]
         pub secrets: Secrets,
-        /// Whether the report is for the lab's author, who also sees expressions and commands.
-        #[serde(skip)]
-        pub is_revealed: bool,
         /// Whether the evidence in the report has whole objects instead of their names, for `lint` to read.
         #[serde(skip)]
         pub reports_objects: bool,
-        #[serde(skip)]
-        pub is_in_trial: bool,
         /// Whether the check's task is a puzzle.
         #[serde(skip)]
         pub hides_cause: bool,
@@ -173,8 +168,8 @@ verbs! {
         "reach" reach: reach::ReachCheck,
         /// Runs a command in a container or on a node, and checks its exit code and output.
         "exec" exec: exec::ExecCheck,
-        /// Runs a shell script from the lab's folder in a copy of the cluster. It must exit with 0 within a minute of
-        /// tries. Otherwise the student sees its last line.
+        /// Runs a shell script from the lab's folder in a copy of the cluster. It must exit with 0 when that
+        /// copy is at rest. Otherwise the student sees its last line.
         "script" script: labkit_steps::Script,
         /// Checks the members, leader, term and keys of etcd.
         "etcd" etcd: etcd::EtcdCheck,
@@ -211,6 +206,15 @@ pub enum Timing {
 }
 
 impl Check {
+    /// The rule of time for the check. It is that of its verb, unless the author has stated another one.
+    pub fn sort(&self) -> Sort {
+        match (self.at_rest, self.timing()) {
+            (Some(true), _) => Sort::State,
+            (Some(false), _) | (None, Timing::Sometime) => Sort::Event,
+            (None, _) => self.as_verb().sort(),
+        }
+    }
+
     /// Whether a failed check is shown as work that remains to be done. A wrong answer, a violated `throughout` check
     /// and a forbidden change are shown as failed.
     pub fn can_still_pass(&self) -> bool {

@@ -31,9 +31,32 @@ pub enum Input {
     AllMessages,
 }
 
+/// The rule of time by which a check is judged: live, in a trial and on a real cluster alike.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Sort {
+    /// Passes if it holds for the whole period of rest.
+    State,
+    /// Passes if it has held once.
+    Event,
+    /// Passes if it was right when it was given.
+    Answer,
+}
+
+impl Sort {
+    /// The sort of a count. With an upper limit, it can stop holding, so it has to last.
+    pub(crate) fn of_count(is: Option<u64>, at_most: Option<u64>) -> Sort {
+        if is.is_some() || at_most.is_some() { Sort::State } else { Sort::Event }
+    }
+}
+
 /// A kind of check, such as `count`. The rest of labkit learns the properties of a kind only from this trait.
 pub trait CheckVerb: Send + Sync {
     fn input(&self) -> Input;
+
+    fn sort(&self) -> Sort;
+
+    /// The objects without which the check cannot pass. If the student deletes one, labkit offers to undo that.
+    fn needed(&self) -> Vec<ObjectRef>;
 
     /// The finding has names and values as they are. The caller hides what the student has to find.
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult>;
@@ -49,13 +72,8 @@ pub trait CheckVerb: Send + Sync {
         false
     }
 
-    /// Whether the check is about a state of objects or pods, as opposed to something that happens. It then has to last.
-    fn is_state(&self) -> bool {
-        false
-    }
-
-    /// Whether the state also has to last at the end of a trial, whose other checks are about the moment after its steps.
-    fn lasts_in_trial(&self) -> bool {
+    /// Whether only a step of the student can change the result, so that waiting makes no difference.
+    fn changes_only_with_steps(&self) -> bool {
         false
     }
 

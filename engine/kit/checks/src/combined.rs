@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::check::{Check, Timing};
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// Defines a verb whose value is a list of checks, and which `$evaluate` judges.
 macro_rules! combination {
@@ -37,13 +37,12 @@ macro_rules! combination {
                     .unwrap_or(Input::State)
             }
 
-            fn is_state(&self) -> bool {
-                let mut conditions = self.0.iter().filter(|part| !part.has_trial()).peekable();
-                conditions.peek().is_some() && conditions.all(Check::must_last)
+            fn sort(&self) -> Sort {
+                if self.0.iter().any(Check::must_last) { Sort::State } else { Sort::Event }
             }
 
-            fn lasts_in_trial(&self) -> bool {
-                self.0.iter().any(|part| part.as_verb().lasts_in_trial())
+            fn needed(&self) -> Vec<ObjectRef> {
+                self.0.iter().flat_map(|part| part.as_verb().needed()).collect()
             }
 
             fn is_outcome(&self) -> bool {

@@ -72,6 +72,18 @@ impl Check {
         })
     }
 
+    /// Returns what has to last of a check: of an `all`, only the states.
+    pub(crate) fn lasting_part(&self) -> Cow<'_, Check> {
+        let mut condition = self.without_trials();
+        let parts = condition.all.iter().flat_map(|all| &all.0);
+        if self.at_rest.is_none() && self.must_last() && !parts.clone().all(Check::must_last) {
+            let states =
+                parts.filter(|part| part.must_last()).map(|part| part.lasting_part().into_owned()).collect();
+            condition.to_mut().all = Some(All(states));
+        }
+        condition
+    }
+
     /// Passes `of` on to the verb, the parts and the steps that name no object.
     pub fn pass_on_object(&mut self, outer: Option<&ObjectRef>) {
         let object = self.of.clone().or_else(|| outer.cloned());
@@ -97,6 +109,14 @@ impl Check {
     /// Gives the check its time to settle, and turns it into a trial if it needs one.
     /// It must have its titles and its secrets.
     pub fn complete(&mut self, settling: Settling) {
+        self.complete_within_trial(settling);
+        // A script could change the student's cluster.
+        if !self.when.is_empty() || self.script.is_some() {
+            *self = std::mem::take(self).into_trial();
+        }
+    }
+
+    fn complete_within_trial(&mut self, settling: Settling) {
         let tries_program = self.trial.as_ref().is_some_and(|trial| trial.program.is_some());
         let inner_settling = if tries_program { Settling::None } else { settling };
         let hiding = self.empty_with_same_secrets();
@@ -106,16 +126,15 @@ impl Check {
             if inner.id.is_empty() {
                 inner.id = format!("part-{number}");
             }
-            inner.is_in_trial |= is_trial && inner.script.is_some();
-            inner.complete(inner_settling);
+            if is_trial {
+                inner.complete_within_trial(inner_settling);
+            } else {
+                inner.complete(inner_settling);
+            }
         }
         self.settles = self.needs_time(settling);
         if self.settles && self.timing() == Timing::AtTheEnd {
             self.eventually = Some(SETTLING_TIME);
-        }
-        // A script could change the student's cluster.
-        if !self.when.is_empty() || (self.script.is_some() && !self.is_in_trial) {
-            *self = std::mem::take(self).into_trial();
         }
     }
 

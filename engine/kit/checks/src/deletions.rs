@@ -7,22 +7,13 @@ use crate::check::Check;
 use crate::task::Task;
 
 impl Task {
-    /// Whether one of the `open` checks names an object, and the task expects no deletion of it in `deletes` or `gone`.
+    /// Whether one of the `open` checks needs an object, and the task expects no deletion of it in `deletes` or `gone`.
     pub fn misses<'a>(&self, object: &Value, open: impl IntoIterator<Item = &'a Check>) -> bool {
         let is_expected = self.deletes.iter().any(|selection| selection.matches(object))
             || self.checks.iter().any(|check| wants_gone(check, object));
-        !is_expected && open.into_iter().any(|check| reads(check, object))
+        let mut needed = open.into_iter().flat_map(|check| check.as_verb().needed());
+        !is_expected && needed.any(|reference| is_named_by(&reference, object))
     }
-}
-
-fn reads(check: &Check, object: &Value) -> bool {
-    if !check.parts().is_empty() {
-        return check.parts().iter().any(|part| reads(part, object));
-    }
-    if let Some(question) = &check.answer {
-        return question.subjects().any(|reference| is_named_by(reference, object));
-    }
-    check.gone.is_none() && check.objects().iter().any(|reference| is_named_by(reference, object))
 }
 
 fn wants_gone(check: &Check, object: &Value) -> bool {

@@ -4,18 +4,21 @@
 //! - `check`: [`Check`], with the list of all verbs. `verbs` has a file for each, with its fields and its behaviour.
 //! - `combined`, `trial`: the verbs that contain other checks. `completion`, `when` and `may_change` expand short forms.
 //! - `some`: aliases for the objects whose names a student chooses. `alias_choice`: the object for each.
+//! - `alias_search`: finds the best choice.
 //! - `needs`: the conditions of a task that earn no points. `deletions`: the objects whose deletion is a mistake in a task.
 //! - `titles`: a title for a check without one. `says`, `explanation`: the author's sentence and the cause of a failure.
 //! - `nearest_work`: the student's own work that a failed check shows.
 //! - `task`: [`Task`] and its hints.
 //! - `timing`: evaluates a check over time. `work_ahead`: does so for the next task. `verdicts`: turns results into points.
 //! - `at_rest`: judges a task by what becomes of its cluster if nobody touches it. `unrest`: names what keeps changing.
+//! - `last_wait`: keeps a wait after the last step from changing the points.
 //! - `in_place`: judges a task on a real cluster. `reported_cause`: the cause of a failure there.
 //! - [`trial_run`]: carries out a trial in a second cluster. `program_trial` and `tested_program` do so for a program.
 //!
 //! Invariants: a live lab and grading use the same verdicts. A student's mistake fails a check, and is never an error.
 
 mod alias_choice;
+mod alias_search;
 mod at_rest;
 mod check;
 mod check_verb;
@@ -24,6 +27,7 @@ mod completion;
 mod deletions;
 mod explanation;
 mod in_place;
+mod last_wait;
 mod may_change;
 mod message_pattern;
 mod nearest_work;
@@ -46,9 +50,10 @@ mod work_ahead;
 
 pub use at_rest::{judge_at_rest, last_in_copy};
 pub use check::{Check, Timing};
-pub use check_verb::Input;
+pub use check_verb::{Input, Sort};
 pub use completion::Settling;
 pub use in_place::judge_in_place;
+pub use last_wait::{watch_answers, watch_events};
 pub use may_change::MAY_CHANGE;
 pub use message_pattern::MessagePattern;
 pub use needs::missing_steps;

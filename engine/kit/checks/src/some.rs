@@ -8,6 +8,7 @@ use std::sync::Arc;
 use labkit_api::Scope;
 use labkit_notation::objects::{ObjectRef, built_in_kind};
 use labkit_notation::template::{self, Pass};
+use labkit_reports::report::Unconfirmed;
 use labkit_run::CheckResult;
 use labkit_run::findings::Finding;
 use labkit_run::state::Run;
@@ -17,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::alias_choice::Aliases;
+use crate::alias_search::BestChoice;
 use crate::check::Check;
 use crate::check_verb::Input;
 use crate::task::Task;
@@ -81,13 +83,17 @@ impl Task {
 
 impl Check {
     /// The objects that the check's aliases stand for now. The error is the check's result if one of them has none.
-    async fn choose_objects(&self, run: &Arc<Run>) -> Result<Choice, CheckResult> {
-        let Some(UsedAliases { names, of_task }) = &self.aliases else { return Ok(Choice::new()) };
-        let mut choice = of_task.choose(run).await.map_err(CheckResult::failed)?;
-        choice.retain(|alias, _| names.contains(alias));
-        match names.iter().find(|alias| !choice.contains_key(*alias)) {
-            Some(alias) => Err(CheckResult::unmet(of_task.shortage(run, alias))),
-            None => Ok(choice),
+    async fn choose_objects(&self, run: &Arc<Run>) -> Result<BestChoice, CheckResult> {
+        let Some(UsedAliases { names, of_task }) = &self.aliases else {
+            return Ok(BestChoice { choice: Choice::new(), is_certain: true });
+        };
+        let best =
+            if self.has_trial() { of_task.choose_for_trial(run).await } else { of_task.choose(run).await };
+        let mut best = best.map_err(CheckResult::failed)?;
+        best.choice.retain(|alias, _| names.contains(alias));
+        match names.iter().find(|alias| !best.choice.contains_key(*alias)) {
+            Some(alias) => Err(with_certainty(CheckResult::unmet(of_task.shortage(run, alias)), &best)),
+            None => Ok(best),
         }
     }
 
@@ -97,7 +103,7 @@ impl Check {
         if self.has_trial() || self.has_hidden_part() || self.as_verb().input() != Input::State {
             return None;
         }
-        let mut choice = of_task.choose(run).await.ok()?;
+        let mut choice = of_task.choose(run).await.ok()?.choice;
         choice.retain(|alias, _| names.contains(alias));
         if choice.is_empty() || choice.len() == names.len() {
             return None;
@@ -120,15 +126,16 @@ impl Check {
 
     /// Evaluates the verb for the objects of this moment, and notes these in the evidence.
     pub(crate) async fn evaluate_verb(&self, run: &Arc<Run>) -> CheckResult {
-        let choice = match self.choose_objects(run).await {
-            Ok(choice) => choice,
+        let best = match self.choose_objects(run).await {
+            Ok(best) => best,
             Err(shortage) => return shortage,
         };
-        let mut result = self.with_objects(&choice).as_verb().evaluate(run).await;
+        let choice = &best.choice;
+        let mut result = self.with_objects(choice).as_verb().evaluate(run).await;
         if !choice.is_empty() && (result.evidence.is_null() || result.evidence.is_object()) {
             Arc::make_mut(&mut result.evidence)[CHOICE_EVIDENCE] = json!(choice);
         }
-        result
+        with_certainty(result, &best)
     }
 
     /// The check with the objects that a result was about. Returns `None` if an alias had no object.
@@ -141,8 +148,8 @@ impl Check {
 
     /// The check with the objects of this moment, for use in a copy of the cluster.
     pub async fn with_objects_of(&self, run: &Arc<Run>) -> Option<Check> {
-        let choice = self.choose_objects(run).await.ok()?;
-        Some(self.with_objects(&choice).into_owned())
+        let best = self.choose_objects(run).await.ok()?;
+        Some(self.with_objects(&best.choice).into_owned())
     }
 
     /// The check with the names of these objects in place of its templates.
@@ -176,6 +183,14 @@ impl Check {
             inner.fill_in(values);
         }
     }
+}
+
+/// Marks a failure that a choice which the search has not tried might avoid.
+fn with_certainty(result: CheckResult, best: &BestChoice) -> CheckResult {
+    if best.is_certain || result.holds() {
+        return result;
+    }
+    CheckResult { unconfirmed: Some(Unconfirmed::Choice), ..result }
 }
 
 /// Returns a copy of a value with its templates replaced. If a name is not valid in its place, the templates stay, and so

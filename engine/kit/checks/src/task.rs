@@ -1,6 +1,7 @@
 //! A task of a lab: its setup, its faults, its checks and its hints.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_notation::duration::LabDuration;
@@ -10,6 +11,7 @@ use labkit_steps::faults::FaultSpec;
 use labkit_text::{Language, Text, from_string_or_mapping, text, with_languages};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
+use tokio::task::JoinHandle;
 
 use crate::check::Check;
 use crate::verbs::answer::{AnswerCheck, AnswerLimit};
@@ -146,6 +148,19 @@ impl Task {
             return instructions;
         }
         Text::joined(&[instructions, Text::joined(&limits, "\n")], "\n\n")
+    }
+
+    /// Notes what is right at this moment, at which the student answers a question. The caller need not wait for the result,
+    /// which takes long if the API server is down.
+    pub fn measure_for_answer(&self, run: &Arc<Run>, question: &str) -> JoinHandle<()> {
+        let checks: Vec<AnswerCheck> =
+            self.answer_checks().filter(|check| check.id == question).cloned().collect();
+        let measured_run = run.clone();
+        run.component().spawn(async move {
+            for check in checks {
+                check.measure_for_answer(&measured_run).await;
+            }
+        })
     }
 
     pub fn answer_checks(&self) -> impl Iterator<Item = &AnswerCheck> {

@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use tokio::task::AbortHandle;
 use tokio::time::Instant;
 
+use crate::at_rest::judge_script;
 use crate::check::{Check, Timing};
 use crate::check_verb::Input;
 use crate::task::Task;
@@ -43,7 +44,7 @@ pub struct Judgement {
 /// The watches of a task, by the ids of their checks.
 pub type Watches = BTreeMap<String, Watch>;
 
-/// Evaluates `throughout` or `sometime` in the background until its verdict is final.
+/// Evaluates a check in the background until its verdict is final.
 #[derive(Debug, Clone)]
 pub struct Watch {
     verdict: SharedVerdict,
@@ -51,7 +52,7 @@ pub struct Watch {
 }
 
 /// Where the task of a [`Watch`] puts its verdict.
-type SharedVerdict = Arc<Mutex<Option<Judgement>>>;
+pub(crate) type SharedVerdict = Arc<Mutex<Option<Judgement>>>;
 
 #[derive(Debug)]
 struct AbortOnDrop(AbortHandle);
@@ -66,6 +67,7 @@ enum Until {
 /// Evaluates a check by its timing, starting at this moment.
 pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
     match check.timing() {
+        Timing::AtTheEnd if check.script.is_some() => judge_script(run, check).await,
         Timing::AtTheEnd | Timing::Throughout | Timing::Sometime => evaluate_once(run, check).await,
         Timing::Eventually(span) => {
             let judged = evaluate_until(run, check, span.0, Until::Holds).await;
@@ -81,7 +83,8 @@ pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
             }
             let judged = evaluate_until(run, check, span.0, Until::Fails).await;
             let judged = explain_violation(run, check, judged).await;
-            Judgement { is_final: !check.must_last(), ..judged }
+            let has_lasted = judged.passed && span.0 >= run.cluster.times().rest_period;
+            Judgement { is_final: has_lasted || !check.must_last(), ..judged }
         }
         Timing::Never(span) => {
             let judged = negated(evaluate_until(run, check, span.0, Until::Holds).await);
@@ -253,7 +256,7 @@ fn time_in_task(run: &Run, judged: &Judgement) -> Duration {
 
 impl Watch {
     /// Runs `watcher` in the background until the last clone of the watch is dropped.
-    fn spawn<F>(run: &Arc<Run>, watcher: impl FnOnce(Arc<Run>, SharedVerdict) -> F) -> Watch
+    pub(crate) fn spawn<F>(run: &Arc<Run>, watcher: impl FnOnce(Arc<Run>, SharedVerdict) -> F) -> Watch
     where
         F: Future<Output = ()> + Send + 'static,
     {
@@ -262,7 +265,7 @@ impl Watch {
         Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
     }
 
-    /// Returns the first violation, or the first moment at which a `sometime` check has held.
+    /// Returns the first violation, or the first moment at which an event has held.
     pub fn final_verdict(&self) -> Option<Judgement> {
         self.verdict.lock().clone().map(|judged| Judgement { is_final: true, ..judged })
     }

@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::check::Check;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 use crate::trial_run;
 
 /// `trial: {does: We deleted a pod., steps: [...], checks: [...]}`. It runs in a second cluster, so it may destroy
@@ -119,7 +119,6 @@ impl TrialCheck {
         for (first, drawn) in self.checks.iter().zip(&mut trial.checks) {
             drawn.hide_nothing();
             first.pass_on_hiding(drawn);
-            drawn.is_in_trial = true;
         }
         trial
     }
@@ -143,6 +142,15 @@ impl CheckVerb for TrialCheck {
 
     fn input(&self) -> Input {
         Input::Containers
+    }
+
+    fn sort(&self) -> Sort {
+        // The checks in the trial have their own sorts.
+        Sort::Event
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        self.selectors()
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {

@@ -17,7 +17,7 @@ use labkit_steps::{Step, Templates, await_reaction, run_step, run_unlisted};
 use labkit_text::{Text, text};
 use serde_json::json;
 
-use crate::at_rest::judge_workloads;
+use crate::at_rest::judge_at_rest;
 use crate::check::Check;
 use crate::program_trial;
 use crate::task::Task;
@@ -306,10 +306,11 @@ impl Execution<'_> {
                 ));
             }
         };
-        if self.program.is_none() {
-            judgements = judge_workloads(self.run, &self.task, judgements).await;
+        // A program has settled before its checks, and nothing else changes its cluster.
+        if self.program.is_none() && judgements.iter().all(|judgement| judgement.passed) {
+            judgements = judge_at_rest(self.run, &self.task, &Watches::new(), judgements).await;
         }
-        Ok(verdicts(&self.task, judgements))
+        Ok(verdicts(&self.task, judgements, self.run.audience()))
     }
 
     async fn run_and_judge(&mut self) -> Result<Vec<Judgement>, Text> {
@@ -354,6 +355,10 @@ impl Execution<'_> {
     /// Lets the cluster or the program react to the last step, and then evaluates the checks.
     async fn judge(&self, watches: &Watches) -> Result<Vec<Judgement>, Text> {
         let Some(program) = self.program else {
+            // Minutes of rest follow, which cost almost nothing in a cluster that sleeps.
+            if let Some(simulation) = self.run.cluster.simulation() {
+                simulation.allow_sleep();
+            }
             if self.task.has_check_that_settles() {
                 await_reaction(self.run).await;
             }

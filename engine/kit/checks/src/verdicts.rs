@@ -11,7 +11,7 @@ use labkit_notation::duration::millis;
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_run::CheckResult;
 use labkit_run::findings::{Finding, with_objects_named};
-use labkit_run::state::Run;
+use labkit_run::state::{Audience, Run};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -19,7 +19,7 @@ use crate::check::{Check, Timing};
 use crate::nearest_work::show_work_once;
 use crate::program_trial::failed_version;
 use crate::task::{Hint, Task};
-use crate::timing::{Judgement, Watches, evaluate_once, judge, judgement};
+use crate::timing::{Judgement, Watch, Watches, evaluate_once, judge, judgement};
 use crate::trial_run::PROGRAM_ERROR;
 
 /// Evaluates a check at this moment, unless its watch has a final verdict.
@@ -82,8 +82,8 @@ pub async fn judge_after_windows(run: &Arc<Run>, task: &Task, watches: &Watches)
 
 fn needs_window(check: &Check, watches: &Watches) -> bool {
     let has_window = matches!(check.timing(), Timing::Eventually(_) | Timing::Always(_) | Timing::Never(_));
-    // Such a check has a watch only if the student has passed it ahead of its task.
-    has_window && !watches.contains_key(&check.id)
+    let has_verdict = watches.get(&check.id).and_then(Watch::final_verdict).is_some();
+    (has_window || check.script.is_some()) && !has_verdict
 }
 
 /// Evaluates a check over its time window. `prerequisites` ends with whether the checks in its `after` have passed.
@@ -141,15 +141,15 @@ async fn judge_remaining(
 }
 
 /// Turns results into verdicts and points. A check is skipped if a check listed in its `after` has not passed.
-pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
+pub fn verdicts(task: &Task, judged: Vec<Judgement>, audience: Audience) -> Vec<CheckReport> {
     let mut reports: Vec<CheckReport> = Vec::new();
     for (check, judged) in task.checks.iter().zip(judged) {
         let has_passed =
             |id: &String| reports.iter().any(|report| report.id == *id && report.verdict.is_good());
         let skipped_for: Vec<&String> = check.after_in_task().filter(|id| !has_passed(id)).collect();
-        let mut report = report_of(task, check, judged);
+        let mut report = report_of(task, check, judged, audience);
         if !skipped_for.is_empty() {
-            report = as_skipped(report, task, check, &skipped_for);
+            report = as_skipped(report, task, check, &skipped_for, audience);
         }
         reports.push(report);
     }
@@ -158,13 +158,19 @@ pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
 }
 
 /// Replaces the result in a report with the titles of the checks that have to pass first.
-fn as_skipped(report: CheckReport, task: &Task, check: &Check, skipped_for: &[&String]) -> CheckReport {
+fn as_skipped(
+    report: CheckReport,
+    task: &Task,
+    check: &Check,
+    skipped_for: &[&String],
+    audience: Audience,
+) -> CheckReport {
     let awaited = task.checks.iter().filter(|other| skipped_for.contains(&&other.id));
     let titles: Vec<_> = awaited.map(|other| other.title.map(|title| format!("“{title}”"))).collect();
     let titles = Text::joined(&titles, ", ");
     let expected = match &check.answer {
         // A skipped check must not give a verdict that costs no try.
-        Some(answer) if !check.is_revealed => answer.expected_without_verdict(),
+        Some(answer) if audience != Audience::Author => answer.expected_without_verdict(),
         _ => report.values().0,
     };
     let actual = text!("this check waits for {titles}");
@@ -174,28 +180,29 @@ fn as_skipped(report: CheckReport, task: &Task, check: &Check, skipped_for: &[&S
         expects_code: check.answer.is_none(),
         hint: None,
         evidence: Value::Null,
+        unconfirmed: None,
         ..report
     };
     skipped.with_values(&expected, &actual, None)
 }
 
 /// Turns a judgement into the report that a student sees, without what the check hides.
-fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
+fn report_of(task: &Task, check: &Check, judged: Judgement, audience: Audience) -> CheckReport {
     let points = points_of(check, &judged);
     let Judgement { mut result, passed, at, violated_after, .. } = judged;
     if !passed && let Some(facts) = check.as_verb().explain(&result) {
         result.finding = result.finding.and(facts);
-        if !check.is_revealed {
+        if audience != Audience::Author {
             result.error = None;
         }
     }
-    let CheckResult { mut finding, error, evidence, .. } = result;
+    let CheckResult { mut finding, error, evidence, unconfirmed, .. } = result;
     // What an `answer` check has found is the answer itself, so the sentence about it is advice.
     let advice = if check.answer.is_some() { finding.says.take() } else { None };
     if let Some(after) = violated_after
         && !passed
     {
-        finding = finding.in_context(moment_of_violation(check, after));
+        finding = finding.in_context(moment_of_violation(after, audience));
     }
     let (finding, expected) = as_shown(check, finding, passed);
     let actual = if passed && finding.is_empty() { text!("as expected") } else { finding.summary() };
@@ -207,10 +214,11 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let report = CheckReport {
         points,
         verdict: if passed { Verdict::Passed } else { Verdict::Failed },
-        expects_code: !passed && check.answer.is_none() && !check.is_revealed,
+        expects_code: !passed && check.answer.is_none() && audience != Audience::Author,
         hint: if passed || has_program_error { None } else { hint_of(task, check, advice) },
         at_ms: millis(at),
         evidence: if hides_evidence { Value::Null } else { evidence },
+        unconfirmed,
         ..failed_check(check)
     };
     if passed {
@@ -234,9 +242,9 @@ fn points_of(check: &Check, judged: &Judgement) -> u32 {
     partial.min(check.points.saturating_sub(1))
 }
 
-fn moment_of_violation(check: &Check, after: Duration) -> Text {
+fn moment_of_violation(after: Duration, audience: Audience) -> Text {
     let time = format_duration(Duration::from_secs(after.as_secs()));
-    if check.is_in_trial {
+    if audience == Audience::Trial {
         text!("{time} into the trial:")
     } else {
         text!("This failed {time} into the task:")
@@ -289,5 +297,6 @@ pub fn failed_check(check: &Check) -> CheckReport {
         hint: None,
         at_ms: 0,
         evidence: Value::Null,
+        unconfirmed: None,
     }
 }

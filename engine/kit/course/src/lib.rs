@@ -45,5 +45,7 @@ pub use load::{
 pub use mode::Mode;
 pub use real_cluster::{PodSecurity, RealClusterSpec, SimulatedPart};
 pub use source::{Files, MemoryFiles, files_below, join};
-pub use submission::{Equivalent, Expect, Played, PlayedTask, STEP_COUNT_MAX, Submission};
+pub use submission::{
+    ANSWER_TIMES_MAX, AnswerTime, Equivalent, Expect, Played, PlayedTask, STEP_COUNT_MAX, Submission,
+};
 pub use webhook_answer::{ANSWERS_MAX, WebhookAnswer};

@@ -25,6 +25,9 @@ use crate::webhook_answer::{ANSWERS_MAX, WebhookAnswer};
 /// Maximum number of steps in a submission.
 pub const STEP_COUNT_MAX: usize = 10_000;
 
+/// Maximum number of moments at which the questions of a task were answered.
+pub const ANSWER_TIMES_MAX: usize = 200;
+
 /// A student's steps and answers.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
@@ -145,10 +148,26 @@ pub struct PlayedTask {
     #[serde(deserialize_with = "labkit_notation::duration::optional_recorded")]
     #[schemars(with = "Option<SkippedTime>")]
     pub ahead: Option<LabDuration>,
+    /// The moments at which the student gave the answers that count, in order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = ANSWER_TIMES_MAX))]
+    pub answered: Vec<AnswerTime>,
     /// The answers of webhooks on the student's computer. The replay uses them instead of calling the webhooks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = ANSWERS_MAX))]
     pub webhooks: Vec<WebhookAnswer>,
+}
+
+/// A moment at which a question was answered.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct AnswerTime {
+    /// The question's id.
+    pub id: String,
+    /// Time from the start of the task.
+    #[serde(deserialize_with = "labkit_notation::duration::recorded")]
+    #[schemars(with = "SkippedTime")]
+    pub at: LabDuration,
 }
 
 /// The checks that a wrong submission must fail.

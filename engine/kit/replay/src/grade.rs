@@ -6,7 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use labkit_checks::{Judgement, Task, Watches, judge_after_windows, judge_at_rest, judge_now, verdicts};
+use labkit_checks::{
+    Check, Judgement, Task, Watches, judge_after_windows, judge_at_rest, judge_now, verdicts,
+};
 use labkit_course::{LabFolder, PlayedTask, Submission};
 use labkit_reports::report::Report;
 use labkit_run::state::Run;
@@ -106,11 +108,7 @@ impl<'a> Grading<'a> {
         let (mut drawn_lab, variants) =
             if was_exam { lab.draw_unmasked(seed) } else { lab.draw_variants(seed) };
         if options.reveal_answers || was_exam {
-            for check in drawn_lab.tasks.iter_mut().flat_map(|task| &mut task.checks) {
-                check.hide_nothing();
-                // The notes for the lab's author do not belong in a student's report.
-                check.is_revealed = !was_exam;
-            }
+            drawn_lab.tasks.iter_mut().flat_map(|task| &mut task.checks).for_each(Check::hide_nothing);
         }
         let filled = if options.trusted { submission.with_variants(&variants) } else { submission.clone() };
         (Script::of(drawn_lab, filled, options.clone(), until), json!(variants))
@@ -118,12 +116,12 @@ impl<'a> Grading<'a> {
 
     /// Adds what the submission's files say about a finished report.
     pub(crate) fn annotated(self, mut report: Report, script: &Script) -> Report {
-        add_refusals(&mut report, &script.submission);
+        add_refusals(&mut report, script);
         if !self.options.trusted {
             report = report.shortened();
         }
         add_places(&mut report, &script.lab, &script.submission);
-        add_created_namespaces(&mut report, &script.submission);
+        add_created_namespaces(&mut report, script);
         if let Some(played) = &self.submission.played {
             report.warnings.extend(difference_warnings(self.lab, played, self.options.student.as_deref()));
         }
@@ -204,7 +202,7 @@ impl<'a> Grading<'a> {
                     }
                 }
             }
-            report.tasks[index].checks = verdicts(task, judged);
+            report.tasks[index].checks = verdicts(task, judged, run.audience());
             let checks = report.tasks[index].checks.clone();
             run.gaps.read_objects(run.simulation());
             run.note_verdicts(index, &task.id, &checks);
@@ -228,8 +226,8 @@ impl LastTask {
         let world = run.cluster.world();
         let known_bugs = world.bugs().len();
         let task = &script.lab.tasks[self.index];
-        report.tasks[self.index].checks =
-            verdicts(task, judge_at_rest(run, task, &self.watches, self.present).await);
+        let judged = judge_at_rest(run, task, &self.watches, self.present).await;
+        report.tasks[self.index].checks = verdicts(task, judged, run.audience());
         report.points = report.checks().map(|(_, check)| check.points).sum();
         report.bugs.extend(world.bugs().split_off(known_bugs));
     }

@@ -2,11 +2,13 @@
 
 use labkit_course::Submission;
 use labkit_notation::objects::ObjectRef;
-use labkit_reports::finding::{Datum, Fact};
+use labkit_reports::finding::{Datum, Fact, Subject};
 use labkit_reports::report::{Report, StepReport};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::Value;
+
+use crate::replay::Script;
 
 /// Returns a sentence for each refusal, for the reports that do not list the steps.
 pub fn refused_manifests(report: &Report, submission: &Submission) -> Vec<Text> {
@@ -23,16 +25,25 @@ pub fn refused_manifests(report: &Report, submission: &Submission) -> Vec<Text> 
     refusals
 }
 
-/// Gives each finding about a missing object the refusal of that object as its cause.
-pub(crate) fn add_refusals(report: &mut Report, submission: &Submission) {
-    let refusals = refusals(report, submission);
+/// Gives each finding about an object whose manifest was refused that refusal as its cause.
+pub(crate) fn add_refusals(report: &mut Report, script: &Script) {
+    let mut refusals = Vec::new();
+    for (step, result) in manifest_results(report, script) {
+        if let (Some((object, origin)), Some(error)) = (step.found_object(), result.error_text()) {
+            refusals.push(Refusal { object, file: &origin.file, error });
+        }
+    }
+    let refusal_of = |subject: &Subject| {
+        let object = subject.object.clone().or_else(|| ObjectRef::parse(&subject.name.en).ok())?;
+        refusals.iter().find(|refusal| object.names(refusal.object))
+    };
     for check in report.tasks.iter_mut().flat_map(|task| &mut task.checks) {
         let Some(mut finding) = check.finding.clone() else { continue };
-        let Some(subject) = finding.subjects.iter_mut().find(|subject| subject.is_missing()) else {
+        let mut subjects = finding.subjects.iter_mut();
+        let Some((refusal, subject)) = subjects.find_map(|subject| Some((refusal_of(subject)?, subject)))
+        else {
             continue;
         };
-        let Ok(missing) = ObjectRef::parse(&subject.name.en) else { continue };
-        let Some(refusal) = refusals.iter().find(|refusal| missing.names(refusal.object)) else { continue };
         subject.facts.push(Fact::new(text!("refused manifest"), Datum::plain(refusal.file)));
         let error = &refusal.error;
         finding.cause = Some(text!("the cluster has refused {error}"));
@@ -50,25 +61,22 @@ struct Refusal<'a> {
     error: Text,
 }
 
-fn refusals<'a>(report: &Report, submission: &'a Submission) -> Vec<Refusal<'a>> {
-    // The report has the steps in the same order, with others between them.
-    let mut results = report.steps.iter();
-    let mut refusals = Vec::new();
-    for step in &submission.steps {
-        let Some((object, origin)) = step.found_object() else { continue };
+/// Pairs each step that applies a student's manifest with its result.
+fn manifest_results<'a>(report: &Report, script: &'a Script) -> Vec<(&'a Step, StepReport)> {
+    // The report begins with the lab's setup, and then has the steps in the same order, with others between them.
+    let mut results = report.steps.iter().skip(script.lab.setup.len());
+    let mut pairs = Vec::new();
+    for step in manifest_steps(&script.submission) {
         let command = step.as_verb().command();
-        if let Some(error) = results.find(|result| result.command == command).and_then(StepReport::error_text)
-        {
-            refusals.push(Refusal { object, file: &origin.file, error });
-        }
+        pairs.extend(results.find(|result| result.command == command).map(|result| (step, result.clone())));
     }
-    refusals
+    pairs
 }
 
-pub(crate) fn add_created_namespaces(report: &mut Report, submission: &Submission) {
-    let applies: Vec<_> = manifest_steps(submission).filter_map(|step| step.apply.as_ref()).collect();
-    for step in &report.steps {
-        if let Some(namespace) = applies.iter().find_map(|apply| apply.created_namespace(&step.output)) {
+pub(crate) fn add_created_namespaces(report: &mut Report, script: &Script) {
+    for (step, result) in manifest_results(report, script) {
+        if let Some(namespace) = step.apply.as_ref().and_then(|apply| apply.created_namespace(&result.output))
+        {
             report
                 .warnings
                 .push(text!("no manifest defines the namespace {namespace}, so labkit has created it"));

@@ -18,7 +18,7 @@ impl Grading<'_> {
         for check in script.lab.tasks.iter_mut().flat_map(|task| &mut task.checks) {
             check.shorten_default_windows();
         }
-        let run = Run::on(cluster, self.options.run_settings(self.until));
+        let run = Run::on(cluster, script.run_settings());
         script.configure(&run);
         let mut report = empty(&script.lab, self.options.seed, &self.options.submission);
         let mut replay = Replay::begin(&script, &run, &mut report.bugs).await;
@@ -28,7 +28,7 @@ impl Grading<'_> {
         {
             let task = &script.lab.tasks[index];
             let judged = judge_in_place(&run, task, &std::mem::take(&mut replay.watches)).await;
-            report.tasks[index].checks = verdicts(task, judged);
+            report.tasks[index].checks = verdicts(task, judged, run.audience());
             run.note_verdicts(index, &task.id, &report.tasks[index].checks);
             (self.progress)(index + 1, script.tasks.len());
         }

@@ -42,7 +42,7 @@ pub fn needs_look_ahead(run: &Run, task: &Task, present: &[Judgement]) -> bool {
     let undecided = undecided(task, present);
     // A task about held Raft messages is about that moment. Holding them must not make a state last.
     if run.holds_messages() {
-        return undecided.iter().any(|(check, _)| check.must_last());
+        return undecided.iter().any(|(check, _)| check.must_last() && check.is_visible_in_copy());
     }
     task.is_in_progress(run) || !undecided.is_empty()
 }
@@ -81,7 +81,7 @@ async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]
         checks.push(check);
     }
     // A copy has neither the faults nor the history of its original.
-    if run.has_active_fault() || !checks.iter().all(|check| check.as_verb().is_state()) {
+    if run.has_active_fault() || !checks.iter().all(Check::is_visible_in_copy) {
         return false;
     }
     let Some(image) = run.simulation().image() else { return false };

@@ -1,8 +1,5 @@
 //! The options of a graded run that decide its report.
 
-use std::time::Duration;
-
-use labkit_run::state::RunSettings;
 use serde::{Deserialize, Serialize};
 
 /// Options for grading.
@@ -21,12 +18,6 @@ pub struct GradeOptions {
     pub live_seeds_only: bool,
     /// The report has no timeline, which takes a part of the time.
     pub skips_timeline: bool,
-}
-
-impl GradeOptions {
-    pub(crate) fn run_settings(&self, until: Duration) -> RunSettings {
-        RunSettings { trusted: self.trusted, reveal_answers: self.reveal_answers, until }
-    }
 }
 
 /// Options for one of the course's own submissions. Only the lab's author sees the report.

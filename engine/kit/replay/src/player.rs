@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use labkit_course::PlayedTask;
+use labkit_course::{AnswerTime, PlayedTask};
 use labkit_run::state::Run;
 use labkit_steps::{Step, await_deletion};
 
@@ -32,6 +32,10 @@ pub enum Cue {
     Step { step: Box<Step>, timeout: Option<Duration> },
     /// From here on, work also counts for the task after this one.
     WorkAhead(usize),
+    /// The student answers the question with this id.
+    Answer(String),
+    /// The student does nothing more in this task, but time passes before it ends.
+    Idle,
     /// The work on this task is over.
     End(usize),
 }
@@ -92,7 +96,7 @@ impl<'a> Player<'a> {
             Cue::Step { step, timeout } if at.is_some() => *timeout = self.prepare(step).await,
             _ => {}
         }
-        if !matches!(cue, Cue::WorkAhead(_)) {
+        if !matches!(cue, Cue::WorkAhead(_) | Cue::Answer(_) | Cue::Idle) {
             self.previous = Some(cue.clone());
             self.previous_at = self.run.now();
         }
@@ -130,7 +134,7 @@ impl<'a> Player<'a> {
         {
             await_deletion(self.run, previous, step).await;
         }
-        let next = self.cues.front()?.at?;
+        let next = self.cues.iter().find(|next| !matches!(next.cue, Cue::Answer(_) | Cue::Idle))?.at?;
         // A task can end while time is being skipped. A jump that suspends the machines also sets the date, so it stays whole.
         if let Some(skipped) = &mut step.fast_forward
             && !skipped.suspends_machines()
@@ -154,7 +158,12 @@ fn cues_of(work: &TaskWork, index: usize) -> VecDeque<TimedCue> {
     let count_in_task = work.steps.iter().take_while(|step| !step.after_task).count();
     let (during_task, after_task) = work.steps.split_at(count_in_task);
 
-    let mut cues: VecDeque<TimedCue> = during_task.iter().map(cue_of_step).collect();
+    let mut cues = with_answers(during_task, played.map_or(&[], |played| &played.answered));
+    // A task that was done has ended at the first moment at which it could.
+    let action_count = cues.iter().rposition(|timed| !is_wait(&timed.cue)).map_or(0, |last| last + 1);
+    if played.map_or(action_count < cues.len(), |played| !played.done) {
+        cues.insert(action_count, TimedCue { at: None, cue: Cue::Idle });
+    }
     cues.push_back(TimedCue { at: lasted, cue: Cue::End(index) });
     if let Some(ahead) = played.and_then(|played| played.ahead) {
         let at = Some(ahead.0);
@@ -169,6 +178,25 @@ fn cues_of(work: &TaskWork, index: usize) -> VecDeque<TimedCue> {
     cues.extend(after_task.iter().map(cue_of_step));
     cues.push_back(TimedCue { at: played.map(time_of_leaving), cue: Cue::Open(index + 1) });
     cues
+}
+
+/// Merges steps and answers by their times. While the clock is stopped, their order is unknown, so the answer is repeated.
+fn with_answers(steps: &[Step], answers: &[AnswerTime]) -> VecDeque<TimedCue> {
+    let cue_of =
+        |answer: &AnswerTime| TimedCue { at: Some(answer.at.0), cue: Cue::Answer(answer.id.clone()) };
+    let mut cues = VecDeque::new();
+    let mut remaining = answers;
+    for step in steps {
+        cues.extend(remaining.iter().take_while(|answer| Some(answer.at) <= step.at).map(cue_of));
+        remaining = &remaining[remaining.iter().take_while(|answer| Some(answer.at) < step.at).count()..];
+        cues.push_back(cue_of_step(step));
+    }
+    cues.extend(remaining.iter().map(cue_of));
+    cues
+}
+
+fn is_wait(cue: &Cue) -> bool {
+    matches!(cue, Cue::Step { step, .. } if step.wait.is_some() || step.fast_forward.is_some())
 }
 
 fn cue_of_step(step: &Step) -> TimedCue {

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_checks::{Watches, WorkAhead};
+use labkit_checks::{Watches, WorkAhead, watch_answers, watch_events};
 use labkit_cluster::BootError;
 use labkit_course::{Lab, Submission};
 use labkit_reports::report::Report;
-use labkit_run::state::Run;
+use labkit_run::state::{Audience, Run, RunSettings};
 use labkit_sim::World;
 use labkit_steps::{Step, Templates, await_reaction, run_step};
 use labkit_text::Text;
@@ -41,6 +41,8 @@ pub(crate) struct Replay<'a> {
     player: Player<'a>,
     webhooks: Arc<SubmittedWebhooks>,
     work_ahead: WorkAhead,
+    /// The index of the current task.
+    task: usize,
     /// The watches of the current task.
     pub watches: Watches,
     /// The failures of later tasks' setups, which the student's work may have caused.
@@ -86,9 +88,20 @@ impl Script {
         let boot = played.and_then(|played| Some(played.boot?.0));
         let cluster = boot_at(world, &self.lab.cluster, date, boot).await?;
         cluster.allow_sleep();
-        let run = Run::new(cluster, self.options.run_settings(self.until));
+        let run = Run::new(cluster, self.run_settings());
         self.configure(&run);
         Ok(run)
+    }
+
+    pub(crate) fn run_settings(&self) -> RunSettings {
+        let GradeOptions { trusted, reveal_answers, .. } = self.options;
+        // The report of an exam reveals the answers to a student, who must not get the notes for the lab's author.
+        let audience = if reveal_answers && !self.was_exam() { Audience::Author } else { Audience::Student };
+        RunSettings { trusted, reveal_answers, until: self.until, audience }
+    }
+
+    fn was_exam(&self) -> bool {
+        self.submission.played.as_ref().is_some_and(|played| played.exam.is_some())
     }
 
     /// Tells the run what the submission reports besides its steps.
@@ -126,6 +139,7 @@ impl<'a> Replay<'a> {
             player: Player::new(run, &script.tasks, run.now()),
             webhooks,
             work_ahead: WorkAhead::default(),
+            task: 0,
             watches: Watches::new(),
             setup_failures: Vec::new(),
         };
@@ -148,8 +162,18 @@ impl<'a> Replay<'a> {
                     let templates = Templates::of_submission(run);
                     // A failed step is not an error of the grader. The report lists it, and the checks show its effect.
                     let _ = run.gaps.of_work.collect(run_step(run, &step, templates, timeout)).await;
+                    if let Some(answer) = &step.answer {
+                        // The world reports a panic as a bug.
+                        let _ = self.script.lab.tasks[self.task].measure_for_answer(run, &answer.id).await;
+                    }
                     after_step();
                 }
+                Cue::Answer(question) => {
+                    self.give_answer(&question).await;
+                    self.script.lab.tasks[self.task].measure_for_answer(run, &question);
+                    tokio::task::yield_now().await;
+                }
+                Cue::Idle => self.watch_wait(),
                 Cue::WorkAhead(index) => {
                     self.work_ahead = WorkAhead::begin(run, &self.script.lab.tasks[index..])
                 }
@@ -175,6 +199,7 @@ impl<'a> Replay<'a> {
     /// Begins a task whose setup has run.
     fn open(&mut self, index: usize) {
         let Script { lab, submission, options, .. } = self.script;
+        self.task = index;
         self.webhooks.begin_task(index);
         if first_task_of_sources(lab, submission, options) == Some(index) {
             self.run.trials.stop_starting_programs();
@@ -193,16 +218,35 @@ impl<'a> Replay<'a> {
                 await_reaction(run).await;
             }
         }
-        // Answers are given last, because they are about the run.
+        // Answers without a time are given last, because they are about the run.
         for question in task.answer_checks() {
-            if let Some(answer) = self.script.submission.answers.get(&question.id)
-                && run.answered(&question.id).is_none()
-            {
-                let step = Step::answer(&question.id, answer.clone());
-                // The report lists the step with its error.
-                let _ = run_step(run, &step, Templates::of_submission(run), None).await;
-            }
+            self.give_answer(&question.id).await;
         }
+    }
+
+    /// Gives the submission's answer to a question, unless the run has one.
+    async fn give_answer(&self, question: &str) {
+        let run = self.run;
+        if let Some(answer) = self.script.submission.answers.get(question)
+            && run.answered(question).is_none()
+        {
+            let step = Step::answer(question, answer.clone());
+            // The report lists the step with its error.
+            let _ = run_step(run, &step, Templates::of_submission(run), None).await;
+        }
+    }
+
+    /// Keeps the verdicts that the current task has without the wait that follows.
+    fn watch_wait(&mut self) {
+        let task = &self.script.lab.tasks[self.task];
+        let mut watches = watch_events(self.run, task);
+        // A lab that shows verdicts has told the student when an answer has come true.
+        if self.script.tasks[self.task].played.is_none() || self.script.was_exam() {
+            watches.extend(watch_answers(self.run, task));
+        }
+        // Work ahead of the task has its verdict already.
+        watches.append(&mut self.watches);
+        self.watches = watches;
     }
 }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use labkit_reports::finding::Finding;
+use labkit_reports::report::Unconfirmed;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -18,6 +19,7 @@ pub struct CheckResult {
     pub error: Option<Text>,
     /// Shared, because it can contain whole objects, and an unchanged result is returned many times.
     pub evidence: Arc<Value>,
+    pub unconfirmed: Option<Unconfirmed>,
 }
 
 impl CheckResult {
@@ -27,7 +29,14 @@ impl CheckResult {
 
     /// Result for a single condition.
     pub fn one(holds: bool, finding: Finding) -> CheckResult {
-        CheckResult { held: u32::from(holds), total: 1, finding, error: None, evidence: Arc::default() }
+        CheckResult {
+            held: u32::from(holds),
+            total: 1,
+            finding,
+            error: None,
+            evidence: Arc::default(),
+            unconfirmed: None,
+        }
     }
 
     /// Result for a single condition that holds.
@@ -69,6 +78,7 @@ impl CheckResult {
             finding: shown.map(|condition| condition.finding.clone()).fold(Finding::default(), Finding::and),
             error: conditions.iter().find_map(|condition| condition.error.clone()),
             evidence: Arc::default(),
+            unconfirmed: None,
         }
     }
 

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::selection::labels;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `available: {of: {kind: Deployment, name: blog}}`. With `throughout: task`, it means that the blog never goes down.
 /// Pods that are being deleted are not counted, nor are pods without an owner, except for a Service. It reads etcd, so it works without an API server.
@@ -49,8 +49,12 @@ impl CheckVerb for AvailableCheck {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.of.clone()]
     }
 
     fn objects(&self) -> Vec<&ObjectRef> {

@@ -17,7 +17,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `can: {as: bob, verb: delete, resource: pods, namespace: shop, is: false}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -149,8 +149,22 @@ impl CheckVerb for CanCheck {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        let Some((namespace, name)) =
+            self.user.strip_prefix("system:serviceaccount:").and_then(|account| account.split_once(':'))
+        else {
+            return Vec::new();
+        };
+        vec![ObjectRef {
+            kind: "ServiceAccount".to_owned(),
+            name: Some(name.to_owned()),
+            namespace: Some(namespace.to_owned()),
+            ..ObjectRef::default()
+        }]
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {

@@ -12,7 +12,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `condition: {of: {kind: Deployment, name: web}, type: Available}`. A condition that a controller wrote before the
 /// object's spec last changed does not count.
@@ -65,8 +65,12 @@ impl CheckVerb for ConditionCheck {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.of.clone()]
     }
 
     fn objects(&self) -> Vec<&ObjectRef> {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_cluster::etcd::{MemberStatus, RangeRequest};
 use labkit_notation::document::did_you_mean;
+use labkit_notation::objects::ObjectRef;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_reports::clients::GRADER;
 use labkit_run::CheckResult;
@@ -18,7 +19,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::json;
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `etcd: {members: 3, leader: true, termGrew: true}`: all conditions must hold.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -71,6 +72,14 @@ pub struct KeysCheck {
 impl CheckVerb for EtcdCheck {
     fn input(&self) -> Input {
         Input::State
+    }
+
+    fn sort(&self) -> Sort {
+        Sort::Event
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {

@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// The most messages in the evidence.
 const MESSAGES_MAX: usize = 3;
@@ -67,6 +67,14 @@ impl CheckVerb for EventCheck {
 
     fn input(&self) -> Input {
         Input::State
+    }
+
+    fn sort(&self) -> Sort {
+        Sort::Event
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
     }
 
     fn events(&self) -> Option<ObjectRef> {

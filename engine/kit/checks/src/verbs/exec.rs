@@ -5,6 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use http::StatusCode;
 use labkit_cluster::{CallEnd, CommandOutput, PreviewHost, Unreachable};
+use labkit_notation::objects::ObjectRef;
 use labkit_run::cluster::Exchange;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
@@ -17,7 +18,7 @@ use serde_json::json;
 use super::pod_or_node::PodOrNode;
 use super::reach::describe_unreachable;
 use super::text_match::TextMatch;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// The variable, and the field of the evidence, with the output of the command.
 pub(crate) const OUTPUT: &str = "output";
@@ -48,7 +49,7 @@ impl CheckVerb for ExecCheck {
         self.place.node.is_none()
     }
 
-    fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
+    fn selectors(&self) -> Vec<ObjectRef> {
         vec![self.place.selector()]
     }
 
@@ -60,8 +61,12 @@ impl CheckVerb for ExecCheck {
         Input::Containers
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.place.selector()]
     }
 
     fn code(&self) -> Option<&str> {

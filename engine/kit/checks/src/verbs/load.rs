@@ -6,6 +6,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_api::duration::format_duration;
 use labkit_notation::duration::LabDuration;
+use labkit_notation::objects::ObjectRef;
 use labkit_reports::clients::GRADER;
 use labkit_run::findings::bounds::wanted;
 use labkit_run::findings::{Datum, Fact, Finding};
@@ -16,7 +17,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `load: {id: writer, acknowledgedLost: 0}`: all conditions must hold.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -43,6 +44,15 @@ const LOST_SHOWN_MAX: usize = 20;
 impl CheckVerb for LoadCheck {
     fn input(&self) -> Input {
         Input::State
+    }
+
+    fn sort(&self) -> Sort {
+        let has_limit = self.acknowledged_lost.is_some() || self.outage_at_most.is_some();
+        if has_limit { Sort::State } else { Sort::Event }
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {

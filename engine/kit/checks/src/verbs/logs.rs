@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_notation::objects::ObjectRef;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator};
@@ -12,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::pod_or_node::PodOrNode;
 use super::text_match::TextMatch;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `logs: {of: {pod: web}, output: {contains: started}}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -32,7 +33,7 @@ impl CheckVerb for LogsCheck {
         true
     }
 
-    fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
+    fn selectors(&self) -> Vec<ObjectRef> {
         vec![self.of.selector()]
     }
 
@@ -42,6 +43,16 @@ impl CheckVerb for LogsCheck {
 
     fn input(&self) -> Input {
         Input::Containers
+    }
+
+    fn sort(&self) -> Sort {
+        // A further line cannot take back one that the log has.
+        let can_stop_holding = self.output.excludes.is_some() || self.output.equals.is_some();
+        if can_stop_holding { Sort::State } else { Sort::Event }
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.of.selector()]
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {

@@ -24,7 +24,7 @@ use serde_json::Value;
 use super::ingress_routes::Route;
 use super::pod_or_node::PodOrNode;
 use super::text_match::TextMatch;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `reach: {from: {pod: client}, to: "http://web/healthz", code: 200}`. If the target is a Service, the check must hold
 /// for each of its endpoints.
@@ -91,8 +91,20 @@ impl CheckVerb for ReachCheck {
         Input::Containers
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        let mut needed = self.selectors();
+        if let Some((target, _)) = parse_target(&self.to) {
+            // The name of a Service is the first label of its host, and its namespace is the second.
+            let mut labels = target.host.split('.').map(str::to_owned);
+            let name = labels.next();
+            let namespace = labels.next().or(self.from.selector().namespace);
+            needed.push(ObjectRef { kind: "Service".to_owned(), name, namespace, ..ObjectRef::default() });
+        }
+        needed
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use http::{Method, StatusCode};
 use labkit_cluster::client::{HttpRequest, HttpResponse};
-use labkit_notation::objects::RbacTarget;
+use labkit_notation::objects::{ObjectRef, RbacTarget};
 use labkit_reports::clients::{GRADER, is_external_user};
 use labkit_reports::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
 use labkit_run::findings::bounds::{like, wanted, within};
@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::during::{During, limited};
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `requests: {by: bob, verb: delete, resource: pods, code: 403}`: counts the requests since the start of the task that
 /// match all fields. Dry runs are not counted.
@@ -109,6 +109,14 @@ const SHOWN_MAX: usize = 5;
 impl CheckVerb for RequestsCheck {
     fn input(&self) -> Input {
         Input::AllMessages
+    }
+
+    fn sort(&self) -> Sort {
+        Sort::of_count(self.is, self.at_most)
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
     }
 
     /// The trace has no responses to successful reads, so their code is assumed to be 200.

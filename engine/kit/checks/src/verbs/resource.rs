@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `resource: {of: {kind: Deployment, name: web}, object: {status: {readyReplicas: 3}}}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -39,8 +39,12 @@ impl CheckVerb for ResourceCheck {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.of.clone()]
     }
 
     fn objects(&self) -> Vec<&ObjectRef> {
@@ -89,7 +93,7 @@ fn compare_object(pattern: &Value, object: &Value) -> CheckResult {
     let finding = if found.is_empty() { Finding::default() } else { differences(object, &found) };
     let total = comparison.value_count.max(1);
     let held = total - u32::try_from(found.len()).unwrap_or(total).min(total);
-    CheckResult { held, total, finding, error: None, evidence: evidence.into() }
+    CheckResult { unconfirmed: None, held, total, finding, error: None, evidence: evidence.into() }
 }
 
 fn evidence_of(difference: &Difference) -> Value {

@@ -3,10 +3,10 @@
 //! Invariant: the check is always part of a trial, because a script can change the cluster.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::{CommandOutput, Gap, Gaps};
+use labkit_notation::objects::ObjectRef;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator};
@@ -14,10 +14,7 @@ use labkit_steps::{Script, last_line};
 use labkit_text::{Text, text};
 use serde_json::json;
 
-use crate::check_verb::{CheckVerb, Input};
-
-/// The pauses before a script that fails runs again. Together they are the time that an outcome gets to settle.
-const PAUSES_SECONDS: [u64; 3] = [5, 15, 40];
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// The most gaps that a finding names.
 const GAPS_MAX: usize = 2;
@@ -31,18 +28,16 @@ impl CheckVerb for Script {
         Input::Containers
     }
 
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
-        Box::pin(async move {
-            let mut problem = problem_of(self, run).await;
-            for seconds in PAUSES_SECONDS {
-                if problem.is_none() {
-                    break;
-                }
-                tokio::time::sleep(Duration::from_secs(seconds)).await;
-                problem = problem_of(self, run).await;
-            }
-            CheckResult::of_outcome(Ok(problem))
-        })
+        Box::pin(async move { CheckResult::of_outcome(Ok(problem_of(self, run).await)) })
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {

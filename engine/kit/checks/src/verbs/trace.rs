@@ -8,6 +8,7 @@ use futures::future::BoxFuture;
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::client::HttpRequest;
 use labkit_cluster::timeline::timeline_of;
+use labkit_notation::objects::ObjectRef;
 use labkit_reports::clients::GRADER;
 use labkit_reports::request_info::is_dry_run;
 use labkit_run::findings::{Datum, Fact, Finding, datum_of_pattern};
@@ -20,7 +21,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::during::{During, limited};
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 use crate::message_pattern::MessagePattern;
 
 /// `trace: {order: [{from: scheduler/0, kind: POST, text: /binding}, {to: kubelet/worker1, kind: MODIFIED}]}`
@@ -124,7 +125,14 @@ impl TraceCheck {
             .iter()
             .map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line_of(entry)}))
             .collect();
-        CheckResult { held, total, finding, error: None, evidence: json!({"met": met}).into() }
+        CheckResult {
+            unconfirmed: None,
+            held,
+            total,
+            finding,
+            error: None,
+            evidence: json!({"met": met}).into(),
+        }
     }
 
     /// Returns the state of the search with the recent records included.
@@ -158,6 +166,14 @@ impl TraceCheck {
 impl CheckVerb for TraceCheck {
     fn input(&self) -> Input {
         Input::AllMessages
+    }
+
+    fn sort(&self) -> Sort {
+        Sort::Event
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::selection::{Selection, covers, differences, value_at};
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `unchanged: {except: [{kind: Deployment, name: web, fields: [spec.replicas]}]}`. A change that was taken back does
 /// not count. Neither do annotations, the status, `kubectl rollout restart` and `kubectl debug`.
@@ -74,6 +74,15 @@ impl CheckVerb for UnchangedCheck {
         Input::Store
     }
 
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        // A broken rule has its own offer of undo.
+        Vec::new()
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let violations = self.violations(run);
@@ -89,6 +98,10 @@ impl CheckVerb for UnchangedCheck {
 
     fn selectors(&self) -> Vec<ObjectRef> {
         self.of.iter().chain(&self.except).map(Selection::selector).collect()
+    }
+
+    fn changes_only_with_steps(&self) -> bool {
+        self.of.is_empty()
     }
 
     fn is_prohibition(&self) -> bool {
@@ -114,7 +127,8 @@ impl UnchangedCheck {
     fn violations(&self, run: &Run) -> Vec<Violation> {
         let writes = run.store.writes();
         let mut violations = Vec::new();
-        for NetChange { before, after, students_write_at } in writes.net_changes() {
+        for change in writes.net_changes() {
+            let NetChange { before, after, students_write_at, .. } = change;
             // Without `of`, only the student's changes count.
             if self.of.is_empty() && students_write_at.is_none() {
                 continue;
@@ -122,9 +136,10 @@ impl UnchangedCheck {
             if self.protects_given_only && !before.as_ref().is_some_and(|before| run.store.is_given(before)) {
                 continue;
             }
+            let counts = |path: &str| !self.of.is_empty() || has_student_changed(run, change, path);
             let before = before.as_ref().map(|stored| run.store.decode(stored));
             let after = after.as_ref().map(|stored| run.store.decode(stored));
-            if let Some(finding) = self.judge_change(before.as_deref(), after.as_deref()) {
+            if let Some(finding) = self.judge_change(before.as_deref(), after.as_deref(), &counts) {
                 violations.push(Violation { finding, students_write_at: *students_write_at });
             }
         }
@@ -146,7 +161,13 @@ impl UnchangedCheck {
     }
 
     /// Returns a finding if the change of one object is forbidden. A missing version means that the object does not exist.
-    fn judge_change(&self, before: Option<&Value>, after: Option<&Value>) -> Option<Finding> {
+    /// `counts` tells whether a change of the field at a path does.
+    fn judge_change(
+        &self,
+        before: Option<&Value>,
+        after: Option<&Value>,
+        counts: &dyn Fn(&str) -> bool,
+    ) -> Option<Finding> {
         // An encrypted object cannot be compared.
         let is_readable = [before, after].into_iter().flatten().all(|object| object["kind"].is_string());
         if !is_readable {
@@ -156,7 +177,7 @@ impl UnchangedCheck {
             (None, None) => None,
             (None, Some(created)) => self.judge_creation(created),
             (Some(deleted), None) => self.judge_deletion(deleted),
-            (Some(before), Some(after)) => self.judge_update(before, after),
+            (Some(before), Some(after)) => self.judge_update(before, after, counts),
         }
     }
 
@@ -176,11 +197,16 @@ impl UnchangedCheck {
         Some(Finding { command: None, ..about_loss(object, text!("deleted", context = "object")) })
     }
 
-    fn judge_update(&self, original: &Value, current: &Value) -> Option<Finding> {
+    fn judge_update(
+        &self,
+        original: &Value,
+        current: &Value,
+        counts: &dyn Fn(&str) -> bool,
+    ) -> Option<Finding> {
         let before = without_state_taints(original);
         let after = without_state_taints(current);
         let mut paths = differences(&before, &after);
-        paths.retain(|path, _| is_compared(path) && self.protects(original, path));
+        paths.retain(|path, _| is_compared(path) && self.protects(original, path) && counts(path));
         if paths.is_empty() {
             return None;
         }
@@ -196,6 +222,17 @@ impl UnchangedCheck {
         };
         Some(about(original, paths.values().map(fact_of).collect()))
     }
+}
+
+/// Whether a write of the student has changed the field at a path, as opposed to an autoscaler.
+fn has_student_changed(run: &Run, change: &NetChange, path: &str) -> bool {
+    change.students_writes.iter().any(|write| match write {
+        (Some(before), Some(after)) => {
+            let changed = differences(&run.store.decode(before), &run.store.decode(after));
+            changed.keys().any(|field| covers(field, path) || covers(path, field))
+        }
+        _ => true,
+    })
 }
 
 /// Says what has become of an object that had to stay.

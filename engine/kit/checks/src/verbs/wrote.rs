@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::HttpResponse;
+use labkit_notation::objects::ObjectRef;
 use labkit_reports::report::FaultReport;
 use labkit_reports::request_info::RequestInfo;
 use labkit_run::findings::bounds::{missing_number, wanted, within};
@@ -17,7 +18,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `wrote: {by: scheduler/0, since: faults.crash, is: 0}`: counts the writes that the API server accepted. Leases,
 /// which leaders and nodes renew continuously, and reviews, such as SubjectAccessReview, are not counted.
@@ -81,6 +82,14 @@ const SHOWN_MAX: usize = 5;
 impl CheckVerb for WroteCheck {
     fn input(&self) -> Input {
         Input::ComponentMessages
+    }
+
+    fn sort(&self) -> Sort {
+        Sort::of_count(self.is, self.at_most)
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {

@@ -1,6 +1,7 @@
 //! Records the actions in a live lab as steps that can be replayed. They include `labkit` commands, requests of
 //! external clients and input to containers, each with its time within the task.
 
+mod answers;
 mod commands;
 mod etcd;
 mod external;
@@ -32,6 +33,7 @@ use parking_lot::Mutex;
 use regex::Regex;
 use serde::{Deserialize, Serialize};
 
+pub(crate) use answers::RecordedAnswerTime;
 pub(crate) use commands::{Command, CommandObserver, Source, with_all_objects};
 pub(crate) use node::record_session;
 pub(crate) use recorded_step::RecordedStep;
@@ -57,6 +59,7 @@ pub(crate) struct Recording {
     pub steps: Vec<RecordedStep>,
     /// For each step, its time and the trace record that preceded it.
     order: Vec<Moment>,
+    pub answer_times: Vec<RecordedAnswerTime>,
     pub webhooks: WebhookLog,
     /// The trace record that preceded the last answer of a webhook.
     last_webhook_call: RecordId,
@@ -308,9 +311,10 @@ impl Recording {
         boot: Option<Duration>,
         tasks: Vec<TaskRecord>,
         steps: Vec<RecordedStep>,
+        answer_times: Vec<RecordedAnswerTime>,
         answers: Vec<RecordedAnswer>,
     ) -> Recording {
-        let mut recording = Recording { boot, tasks, steps, ..Recording::default() };
+        let mut recording = Recording { boot, tasks, steps, answer_times, ..Recording::default() };
         recording.webhooks.answers = answers;
         recording
     }
@@ -366,6 +370,7 @@ impl Recording {
             ..recorded.answer.clone()
         };
         let answers = self.webhooks.answers.iter().filter(|recorded| recorded.task == index);
+        let answer_times = self.answer_times.iter().filter(|time| time.task == index && time.at_ms <= end_ms);
         let played = PlayedTask {
             id: task.id.clone(),
             setup: task.setup_began.map(|setup_began| between(self.since_start(setup_began), began_ms)),
@@ -373,6 +378,7 @@ impl Recording {
             done: task.end.is_some_and(|end| end.done),
             pause: Some(between(end_ms, self.since_start(next_began))).filter(|pause| !pause.0.is_zero()),
             ahead: task.ahead.map(|ahead| between(began_ms, self.since_start(ahead))),
+            answered: answer_times.map(|time| time.since(began_ms)).collect(),
             webhooks: answers.map(answer).collect(),
         };
         let steps = self.steps.iter().filter(|recorded| self.task_of(recorded) == index).map(step).collect();

@@ -51,6 +51,7 @@ impl Recorder {
             recording.order.push(Moment { at: start + Duration::from_millis(recorded.at_ms), after: 0 });
             recording.steps.push(recorded);
         }
+        recording.answer_times = saved.answer_times;
         recording.boot = saved.boot.or(recording.boot);
         drop(recording);
         self.changed();

@@ -6,6 +6,7 @@ use futures::future::BoxFuture;
 use labkit_checks::{AnswerCheck, Task, as_text_list, earlier_wrong_answers};
 use labkit_notation::document::list_of;
 use labkit_replay::answer_text;
+use labkit_reports::report::CheckReport;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -43,13 +44,39 @@ impl Session {
                 let line = format!("labkit answer {id} {}", answer_text(&value));
                 self.inner.recorder.note_command(self.inner.run.now(), Command::single(&line));
                 self.inner.state.lock().effort.count_try(id);
+                self.inner.recorder.forget_answer(id);
             }
             self.inner.run.answer(id, value);
+            if self.lab().written_question(id).is_none() {
+                self.note_time_of_answer(id).await;
+            }
             drop(guard);
             self.inner.recorder.changed();
             self.settle().await;
             Ok(self.inner.state.lock().done.contains_key(&question_task))
         })
+    }
+
+    /// Lets the answer to a question of the current task count if it is right at this moment.
+    pub(super) async fn note_time_of_answer(&self, id: &str) {
+        let run = &self.inner.run;
+        self.inner.recorder.record_answer(id, run.now());
+        for check in self.task().answer_checks().filter(|check| check.id == id) {
+            check.measure_for_answer(run).await;
+        }
+    }
+
+    /// Keeps the answers right that have come true since they were given, because the student now sees them pass.
+    pub(super) async fn keep_passed_answers(&self, checks: &[CheckReport]) {
+        for (check, report) in self.task().checks.iter().zip(checks) {
+            if let Some(question) = check.answer.as_ref().filter(|question| !question.is_written())
+                && report.verdict.is_good()
+                && !question.was_right_when_given(&self.inner.run)
+                && question.is_right_now(&self.inner.run).await
+            {
+                self.note_time_of_answer(&question.id).await;
+            }
+        }
     }
 
     /// Whether this is the recorded answer to a question.

@@ -13,6 +13,7 @@ use labkit_checks::{Check, Judgement, LIVE_READ_INTERVAL, Task, Timing, judge_on
 use labkit_replay::begin_task;
 use labkit_replay::report::{complete_report, empty};
 use labkit_reports::report::{CheckReport, Report, Verdict};
+use labkit_run::state::Audience;
 use labkit_text::{Text, text};
 use serde_json::json;
 
@@ -163,7 +164,7 @@ impl Session {
     /// Stores the results of a task. `done` says that its checks had passed by its end.
     pub(super) async fn end_task(&self, index: usize, outlook: Outlook, done: bool) {
         let task = &self.lab().tasks[index];
-        let checks = verdicts(task, outlook.judged);
+        let checks = verdicts(task, outlook.judged, Audience::Student);
         self.count_tries(task, &checks);
         self.inner.run.note_verdicts(index, &task.id, &checks);
         let answered = self.answered(task).await;
@@ -195,7 +196,7 @@ impl Session {
             let ended = self.inner.state.lock().done.get(&index).cloned();
             let checks = match ended {
                 Some(checks) => checks,
-                None => verdicts(self.task(), self.outlook().await.judged),
+                None => verdicts(self.task(), self.outlook().await.judged, Audience::Student),
             };
             self.report(index, checks)
         })
@@ -253,8 +254,9 @@ impl Session {
             if self.awaits_judge(&present) {
                 present = self.outlook_from(present).await.judged;
             }
-            let mut checks = verdicts(task, present);
+            let mut checks = verdicts(task, present, Audience::Student);
             self.count_tries(task, &checks);
+            self.keep_passed_answers(&checks).await;
             self.note_points(index, &checks);
             for (check, report) in task.checks.iter().zip(&mut checks) {
                 report.verdict = self.live_verdict(task, check, report);

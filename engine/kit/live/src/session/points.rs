@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use labkit_checks::{Judgement, Task, verdicts};
 use labkit_reports::report::CheckReport;
+use labkit_run::state::Audience;
 
 use super::Session;
 
@@ -137,7 +138,7 @@ impl Session {
         let mut judged = task.checks.iter().zip(&judgements);
         let only_questions_remain = judged.all(|(check, judged)| check.answer.is_some() || judged.passed);
         self.hide_unconfirmed_answers(task, &mut judgements);
-        self.note_points(index, &verdicts(task, judgements));
+        self.note_points(index, &verdicts(task, judgements, Audience::Student));
         if only_questions_remain {
             self.begin_work_ahead_within(index).await;
         }
@@ -184,7 +185,7 @@ impl Session {
         let present = self.judge_present().await;
         let mut judgements = self.outlook_from(present).await.judged;
         self.hide_unconfirmed_answers(task, &mut judgements);
-        let checks = verdicts(task, judgements);
+        let checks = verdicts(task, judgements, Audience::Student);
         let ended: u32 = self.inner.state.lock().done.values().flatten().map(|check| check.points).sum();
         let total = ended + checks.iter().map(|check| check.points).sum::<u32>();
         if total <= self.points().unwrap_or(0) {

@@ -6,6 +6,7 @@ use futures::future::BoxFuture;
 use labkit_checks::verdicts;
 use labkit_replay::{Cue, Player, RecordedAnswer};
 use labkit_reports::report::StepOutcome;
+use labkit_run::state::Audience;
 use labkit_steps::{Step, StepProgress, outcome_of, perform};
 use labkit_text::text;
 
@@ -68,7 +69,7 @@ impl Session {
         }
         let Some(LaterEnd { points: before, done: was_done, pause_ms, .. }) = work.end else { return };
         let outlook = self.outlook().await;
-        let checks = verdicts(self.task(), outlook.judged.clone());
+        let checks = verdicts(self.task(), outlook.judged.clone(), Audience::Student);
         let now = total_points(&checks);
         let is_done = self.mode().shows_results() && checks.iter().all(|check| check.verdict.is_good());
         let has_next_task = number < self.lab().tasks.len();
@@ -100,6 +101,8 @@ impl Session {
                 match player.next_cue().await {
                     Some(Cue::Step { step, timeout }) => self.repeat_step(*step, timeout).await,
                     Some(Cue::WorkAhead(_)) => self.begin_work_ahead(),
+                    Some(Cue::Answer(question)) => self.note_time_of_answer(&question).await,
+                    Some(Cue::Idle) => {}
                     Some(Cue::End(_) | Cue::Open(_)) | None => break,
                 }
             }

@@ -18,7 +18,7 @@ use serde_json::Value;
 
 use super::Session;
 use super::snapshot::{RecordedEnd, Snapshot};
-use crate::recording::RecordedStep;
+use crate::recording::{RecordedAnswerTime, RecordedStep};
 
 /// The work in a task that follows a task that was reset.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -29,6 +29,8 @@ pub(super) struct LaterWork {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub webhooks: Vec<RecordedAnswer>,
     pub answers: BTreeMap<String, Value>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    answer_times: Vec<RecordedAnswerTime>,
     /// The time from which the work has also counted for the next task.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     ahead_ms: Option<u64>,
@@ -62,11 +64,14 @@ impl LaterWork {
         let last_step_ms = self.steps.last().map_or(0, |last| {
             last.at_ms.saturating_add(last.step.fast_forward.map_or(0, |skipped| millis(skipped.simulated())))
         });
-        let unfinished_ms = last_step_ms.max(self.ahead_ms.map_or(0, |ahead_ms| ahead_ms.saturating_add(1)));
+        let last_action_ms = last_step_ms.max(self.answer_times.last().map_or(0, |last| last.at_ms));
+        let unfinished_ms =
+            last_action_ms.max(self.ahead_ms.map_or(0, |ahead_ms| ahead_ms.saturating_add(1)));
         let played = PlayedTask {
             lasted: time(self.end.map_or(unfinished_ms, |end| end.lasted_ms)),
             pause: self.end.map(|end| time(end.pause_ms)),
             ahead: self.ahead_ms.map(time),
+            answered: self.answer_times.iter().map(|recorded| recorded.since(0)).collect(),
             ..PlayedTask::default()
         };
         TaskWork { steps: self.steps.iter().map(RecordedStep::to_timed_step).collect(), played: Some(played) }
@@ -87,7 +92,8 @@ impl LaterWork {
         let steps = self.steps.iter_mut().map(|step| &mut step.at_ms);
         let webhooks = self.webhooks.iter_mut().map(|recorded| &mut recorded.at_ms);
         let lasted = self.end.as_mut().map(|end| &mut end.lasted_ms);
-        for at_ms in steps.chain(webhooks).chain(&mut self.ahead_ms).chain(lasted) {
+        let answers = self.answer_times.iter_mut().map(|recorded| &mut recorded.at_ms);
+        for at_ms in steps.chain(webhooks).chain(answers).chain(&mut self.ahead_ms).chain(lasted) {
             *at_ms = at_ms.saturating_add(end.pause_ms);
         }
         self.steps.splice(0..0, between);
@@ -173,6 +179,7 @@ impl Snapshot {
         self.at_ms = self.tasks.last().map_or(at_ms, |began| at_ms.max(*began));
         self.steps.retain(|step| step.at_ms <= self.at_ms);
         self.webhooks.retain(|recorded| recorded.at_ms < self.at_ms);
+        self.answer_times.retain(|recorded| recorded.at_ms <= self.at_ms);
         self.ahead.retain(|_, ahead_ms| *ahead_ms <= self.at_ms);
     }
 
@@ -213,7 +220,7 @@ impl Snapshot {
     pub(super) fn with_later_work(mut self, lab: &Lab) -> Snapshot {
         let mut later = std::mem::take(&mut self.later);
         later.retain(|index, _| (self.tasks.len().saturating_sub(1)..lab.tasks.len()).contains(index));
-        for (index, LaterWork { steps, webhooks, answers, end, .. }) in later {
+        for (index, LaterWork { steps, webhooks, answers, answer_times, end, .. }) in later {
             while self.tasks.len() <= index {
                 self.end_current_task();
                 self.tasks.push(self.at_ms);
@@ -228,6 +235,10 @@ impl Snapshot {
             for recorded in webhooks {
                 self.webhooks
                     .push(RecordedAnswer { at_ms: began.saturating_add(recorded.at_ms), ..recorded });
+            }
+            for recorded in answer_times {
+                self.answer_times
+                    .push(RecordedAnswerTime { at_ms: began.saturating_add(recorded.at_ms), ..recorded });
             }
             self.answers.extend(answers);
         }
@@ -253,6 +264,11 @@ impl Snapshot {
         for recorded in &mut webhooks {
             recorded.at_ms = recorded.at_ms.saturating_sub(began);
         }
+        let first_answer = self.answer_times.partition_point(|recorded| recorded.task < index);
+        let mut answer_times = self.answer_times.split_off(first_answer);
+        for recorded in &mut answer_times {
+            recorded.at_ms = recorded.at_ms.saturating_sub(began);
+        }
         let is_earlier = |id: &String| lab.tasks[..index].iter().any(|task| lab.asks(task, id));
         let (earlier, answers) =
             std::mem::take(&mut self.answers).into_iter().partition(|(id, _)| is_earlier(id));
@@ -263,6 +279,7 @@ impl Snapshot {
             steps,
             webhooks,
             answers,
+            answer_times,
             ahead_ms: self.ahead.remove(&index).map(|ahead_ms| ahead_ms.saturating_sub(began)),
             end: end.map(|end| LaterEnd {
                 lasted_ms: end.at_ms.saturating_sub(began),

@@ -145,7 +145,11 @@ impl Session {
                     Cue::Open(index) => self.set_up_and_begin(index).await,
                     Cue::Step { step, timeout } => drop(perform(run, &step, timeout).await),
                     Cue::WorkAhead(_) => self.begin_work_ahead(),
-                    Cue::End(_) => {}
+                    Cue::Answer(question) => {
+                        self.task().measure_for_answer(run, &question);
+                        tokio::task::yield_now().await;
+                    }
+                    Cue::Idle | Cue::End(_) => {}
                 }
             }
         };

@@ -18,7 +18,7 @@ use serde_json::Value;
 
 use super::reset::LaterWork;
 use super::{AcceptedAnswer, Effort, Session};
-use crate::recording::{Omission, Recording};
+use crate::recording::{Omission, RecordedAnswerTime, Recording};
 
 pub(super) use crate::recording::RecordedStep;
 
@@ -76,6 +76,8 @@ pub struct Snapshot {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) webhooks: Vec<RecordedAnswer>,
     pub(super) answers: BTreeMap<String, Value>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) answer_times: Vec<RecordedAnswerTime>,
     /// Results of finished tasks.
     pub(super) done: BTreeMap<usize, Vec<CheckReport>>,
     /// The checks of the current task that failed when they were last evaluated.
@@ -160,7 +162,8 @@ impl Session {
 
     /// Creates a snapshot. `digest` is the hash of the lab's files.
     pub fn snapshot(&self, digest: u64) -> Snapshot {
-        let Recording { boot, tasks, steps, webhooks, omissions, .. } = self.inner.recorder.recording();
+        let Recording { boot, tasks, steps, answer_times, webhooks, omissions, .. } =
+            self.inner.recorder.recording();
         let began = tasks.first().map_or(Duration::ZERO, |task| task.began);
         let since = |at: Duration| millis(at.saturating_sub(began));
         let mut setups = BTreeMap::new();
@@ -194,6 +197,7 @@ impl Session {
             steps,
             webhooks: webhooks.answers,
             answers: self.inner.run.answers(),
+            answer_times,
             done: state.done.clone(),
             failed: state.failed.clone(),
             passed: state.passed.clone(),

@@ -78,6 +78,12 @@ impl Snapshot {
                 None => self.tasks.get(index + 1).map(|next| TaskEnd { at: at(*next), after: 0, done: true }),
             },
         });
-        Recording::of(self.boot_ms.map(at), tasks.collect(), self.steps.clone(), self.webhooks.clone())
+        Recording::of(
+            self.boot_ms.map(at),
+            tasks.collect(),
+            self.steps.clone(),
+            self.answer_times.clone(),
+            self.webhooks.clone(),
+        )
     }
 }

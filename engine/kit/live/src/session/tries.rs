@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use labkit_checks::{AnswerCheck, Task, earlier_wrong_answers, verdicts};
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_run::answer_key;
+use labkit_run::state::Audience;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -65,7 +66,7 @@ impl Session {
         if !task.limited_questions().into_iter().any(is_new) {
             return;
         }
-        let checks = verdicts(task, self.judge_present().await);
+        let checks = verdicts(task, self.judge_present().await, Audience::Student);
         let mut judged = task.checks.iter().zip(&checks);
         if judged.all(|(check, report)| check.answer.is_some() || report.verdict != Verdict::Failed) {
             self.count_tries(task, &checks);

@@ -17,6 +17,7 @@ use labkit_live::open_with_messages;
 use labkit_live::session::OpenedTrial;
 use labkit_reports::report::{CheckReport, TaskReport, Verdict};
 use labkit_run::program_cases::{Baseline, Case};
+use labkit_run::state::Audience;
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, findings};
 use labkit_text::{Text, text};
@@ -143,7 +144,7 @@ pub fn report_task(task: &Task, findings: &[&Finding]) -> TaskReport {
             is_final: true,
         }
     };
-    let checks = verdicts(task, findings.iter().map(judgement).collect());
+    let checks = verdicts(task, findings.iter().map(judgement).collect(), Audience::Student);
     let for_command = |(check, finding): (CheckReport, &&Finding)| {
         let verdict = if matches!(finding, Finding::Decided(_)) { check.verdict } else { Verdict::Skipped };
         // The lab's hints are about JavaScript.

@@ -502,6 +502,7 @@ pub(super) mod tests {
             hint: None,
             at_ms: 0,
             evidence: Value::Null,
+            unconfirmed: None,
         };
         let graded = |student: &str, outcome, verdicts: [Verdict; 2], problems: &[&str]| {
             let points = verdicts.map(|verdict| if verdict == Verdict::Passed { 2 } else { 0 });

@@ -32,6 +32,6 @@ pub use translations::is_translated;
 pub use translations::{Translations, Values};
 pub use types::{
     CheckReport, ClusterReport, ComponentRow, FaultReport, GapReport, Report, StepKind, StepReport, Tables,
-    TaskReport, TimelineGap, Verdict, score,
+    TaskReport, TimelineGap, Unconfirmed, Verdict, score,
 };
 pub use work::{Tries, Work, WorkStep, WrittenAnswer};

@@ -147,6 +147,18 @@ pub struct CheckReport {
     pub at_ms: u64,
     #[serde(default, skip_serializing_if = "Value::is_null")]
     pub evidence: Value,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unconfirmed: Option<Unconfirmed>,
+}
+
+/// Why a run is not sure of a check's verdict.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Unconfirmed {
+    /// The answer has passed only by a value that the submission says its own run has had.
+    ReportedValue,
+    /// The check has failed, and the search for the objects of its aliases has not tried all choices.
+    Choice,
 }
 
 impl CheckReport {

@@ -74,6 +74,7 @@ pub struct Run {
     pub reveal_answers: bool,
     /// Deadline for the steps of a submission.
     pub until: Duration,
+    audience: Audience,
     pub cel_results: CelResults,
     pub gaps: GapLog,
     pub measurements: Measurements,
@@ -92,8 +93,6 @@ pub struct Run {
 
 #[derive(Debug, Default)]
 struct State {
-    /// Whether this run is a trial: an experiment of a check, whose steps the lab's author has written.
-    is_trial: bool,
     task_start: TaskStart,
     /// The last record of the boot.
     booted: RecordId,
@@ -150,17 +149,33 @@ pub struct TaskStart {
     pub leader: Option<String>,
 }
 
+/// Who gets the verdicts of a run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Audience {
+    Student,
+    /// Also sees expressions, commands and advice about the lab.
+    Author,
+    /// The check whose trial this run is.
+    Trial,
+}
+
 /// The settings of a [`Run`], whose fields of the same names describe them.
 #[derive(Debug, Clone, Copy)]
 pub struct RunSettings {
     pub trusted: bool,
     pub reveal_answers: bool,
     pub until: Duration,
+    pub audience: Audience,
 }
 
 impl RunSettings {
     /// A live lab runs a student's steps, and has no deadline.
-    pub const LIVE: RunSettings = RunSettings { trusted: false, reveal_answers: false, until: Duration::MAX };
+    pub const LIVE: RunSettings = RunSettings {
+        trusted: false,
+        reveal_answers: false,
+        until: Duration::MAX,
+        audience: Audience::Student,
+    };
 }
 
 impl Run {
@@ -171,7 +186,7 @@ impl Run {
 
     /// Like [`Run::new`], on any cluster.
     pub fn on(cluster: Arc<dyn LabCluster>, settings: RunSettings) -> Arc<Run> {
-        let RunSettings { trusted, reveal_answers, until } = settings;
+        let RunSettings { trusted, reveal_answers, until, audience } = settings;
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
         if cluster.simulation().is_none() {
@@ -182,15 +197,18 @@ impl Run {
             boot_time: cluster.world().clock().elapsed(),
             ..State::default()
         };
-        Arc::new(Run { trusted, reveal_answers, until, ..Run::from_parts(cluster, grader, changes, state) })
+        Arc::new(Run {
+            trusted,
+            reveal_answers,
+            until,
+            audience,
+            ..Run::from_parts(cluster, grader, changes, state)
+        })
     }
 
     /// Creates the run of a trial, whose steps are the author's.
     pub fn of_trial(cluster: Cluster) -> Arc<Run> {
-        let settings = RunSettings { trusted: true, reveal_answers: false, until: Duration::MAX };
-        let run = Run::new(cluster, settings);
-        run.state.lock().is_trial = true;
-        run
+        Run::new(cluster, RunSettings { trusted: true, audience: Audience::Trial, ..RunSettings::LIVE })
     }
 
     /// Creates the run of a trial in this run's own cluster, because a real cluster has no copies. Until
@@ -198,9 +216,9 @@ impl Run {
     pub fn begin_trial_in_place(&self) -> Arc<Run> {
         self.work.pause();
         self.store.pause();
-        let state = State { is_trial: true, answers: self.answers(), ..State::default() };
+        let state = State { answers: self.answers(), ..State::default() };
         let trial = Run::from_parts(self.cluster.clone(), self.grader.clone(), self.changes.clone(), state);
-        Arc::new(Run { trusted: true, store: self.store.for_trial(), ..trial })
+        Arc::new(Run { trusted: true, audience: Audience::Trial, store: self.store.for_trial(), ..trial })
     }
 
     pub fn end_trial_in_place(&self) {
@@ -219,6 +237,7 @@ impl Run {
             trusted: false,
             reveal_answers: false,
             until: Duration::MAX,
+            audience: Audience::Student,
             cel_results: CelResults::default(),
             gaps: GapLog::default(),
             measurements: Measurements::default(),
@@ -243,8 +262,13 @@ impl Run {
         self.cluster.simulation().expect("only portable verbs run on a real cluster")
     }
 
+    pub fn audience(&self) -> Audience {
+        self.audience
+    }
+
+    /// Whether this run is a trial: an experiment of a check, whose steps the lab's author has written.
     pub fn is_trial(&self) -> bool {
-        self.state.lock().is_trial
+        self.audience == Audience::Trial
     }
 
     /// The component that runs the engine's tasks. They are cancelled when the lab ends.
@@ -401,7 +425,10 @@ impl Run {
 
     /// Records the student's answer to a question.
     pub fn answer(&self, id: &str, value: Value) {
-        self.state.lock().answers.insert(id.to_owned(), value);
+        let previous = self.state.lock().answers.insert(id.to_owned(), value.clone());
+        if previous.is_some_and(|previous| previous != value) {
+            self.measurements.forget_answer(id);
+        }
         self.changes.notify();
     }
 

@@ -43,6 +43,8 @@ pub struct NetChange {
     pub after: Option<KeyValue>,
     /// The time of the student's first write, if there is one.
     pub students_write_at: Option<Duration>,
+    /// The values before and after each of the student's writes.
+    pub students_writes: Vec<(Option<KeyValue>, Option<KeyValue>)>,
 }
 
 /// The writes of the current task.
@@ -206,13 +208,18 @@ impl Writes {
             return;
         }
         let written_at = is_students.then_some(write.at);
-        let (before, students_write_at) = match self.net.remove(write.key()) {
-            Some(earlier) => (earlier.before, earlier.students_write_at.or(written_at)),
-            None => (write.before.clone(), written_at),
+        let (before, students_write_at, mut students_writes) = match self.net.remove(write.key()) {
+            Some(earlier) => {
+                (earlier.before, earlier.students_write_at.or(written_at), earlier.students_writes)
+            }
+            None => (write.before.clone(), written_at, Vec::new()),
         };
+        if is_students && write.key().starts_with(REGISTRY.as_bytes()) {
+            students_writes.push((write.before.clone(), write.after.clone()));
+        }
         // An object that components have created and deleted again leaves nothing behind.
         if students_write_at.is_some() || before.is_some() || write.after.is_some() {
-            let change = NetChange { before, after: write.after.clone(), students_write_at };
+            let change = NetChange { before, after: write.after.clone(), students_write_at, students_writes };
             self.net.insert(write.key().clone(), change);
         }
         self.kept.push(write);

@@ -44,6 +44,36 @@ impl AnswerCheck {
         });
     }
 
+    /// Notes the value of this moment as one for which the present answer was given.
+    pub async fn measure_for_answer(&self, run: &Run) {
+        // While Raft messages are held, only the student's requests may be in flight.
+        let Some(expression) = self.expression().filter(|_| !run.holds_messages()) else { return };
+        if let Ok(value) = run.evaluate(expression).await {
+            run.measurements.note_when_answered(&self.id, expression.cel.source(), value);
+        }
+    }
+
+    /// Whether the present answer was right at a moment at which it was given.
+    pub fn was_right_when_given(&self, run: &Run) -> bool {
+        let Some(expression) = self.expression() else { return false };
+        let values = run.measurements.values_when_answered(&self.id, expression.cel.source());
+        values.iter().any(|value| self.is_answered_by(run, value))
+    }
+
+    pub async fn is_right_now(&self, run: &Run) -> bool {
+        let Some(expression) = self.expression().filter(|_| !run.holds_messages()) else { return false };
+        run.evaluate(expression).await.is_ok_and(|value| self.is_answered_by(run, &value))
+    }
+
+    /// Whether the present answer is right if the question's expression has this value.
+    fn is_answered_by(&self, run: &Run, value: &Value) -> bool {
+        let Some(answer) = run.answered(&self.id) else { return false };
+        match value {
+            Value::Array(correct) if self.equals.is_none() => self.is_among(correct, &answer),
+            right => self.accepts(right, &answer),
+        }
+    }
+
     pub(super) fn validate_measurement(&self, at: &str, validator: &mut Validator<'_>) {
         let Some(when) = &self.measured_when else { return };
         let is_used = |name: &String, expression: &Condition| {

@@ -13,6 +13,7 @@ use labkit_api::duration::parse_duration;
 use labkit_notation::cel::{Cel, Condition};
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::plain_text;
+use labkit_reports::report::Unconfirmed;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator, normalized};
@@ -21,7 +22,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 pub use form::{AnswerForm, AnswerType, QuestionForm, as_text_list};
 pub use limit::{AnswerLimit, earlier_wrong_answers};
@@ -130,6 +131,14 @@ impl CheckVerb for AnswerCheck {
         Input::State
     }
 
+    fn sort(&self) -> Sort {
+        Sort::Answer
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        self.subjects().cloned().collect()
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(self.judge(run))
     }
@@ -198,6 +207,8 @@ impl AnswerCheck {
         let computed = self.correct_answers(run).await;
         let reported = self.reported_value(run, answer, computed.as_deref().ok());
         let is_self_reported = reported.is_some();
+        let is_confirmed =
+            reported.as_ref().is_none_or(|reported| is_close(reported, computed.as_deref().ok()));
         let correct = match (reported, computed) {
             (Some(reported), _) => vec![reported],
             (None, Ok(correct)) => correct,
@@ -223,7 +234,8 @@ impl AnswerCheck {
             wrong_tries: (self.is_limited() && wrong_tries > 0).then_some(wrong_tries),
             refused_by_form: if run.trusted { self.refused_among(&correct, run) } else { Vec::new() },
         };
-        result(holds, expected, found.into()).with_evidence(json!(evidence))
+        let unconfirmed = (holds && !is_confirmed).then_some(Unconfirmed::ReportedValue);
+        CheckResult { unconfirmed, ..result(holds, expected, found.into()).with_evidence(json!(evidence)) }
     }
 
     fn is_among(&self, correct: &[Value], answer: &Value) -> bool {
@@ -235,7 +247,9 @@ impl AnswerCheck {
     fn reported_value(&self, run: &Run, answer: &Value, computed: Option<&[Value]>) -> Option<Value> {
         let reported = run.observed(&self.id)?;
         let is_confirmed = computed.is_some_and(|correct| self.is_among(correct, answer));
-        (!is_confirmed && self.accepts_reported(run, &reported, computed)).then_some(reported)
+        // Without the details of a run, a replay can differ by any amount.
+        let is_possible = !run.is_replay() || is_close(&reported, computed);
+        (!is_confirmed && is_possible).then_some(reported)
     }
 
     /// Whether a person grades the answer.
@@ -293,14 +307,20 @@ impl AnswerCheck {
         }
     }
 
-    /// All correct answers: those of this moment, and those that were measured earlier in the task.
+    /// All correct answers: those that were measured in the task, those of this moment, and those of the moments at which
+    /// the student gave the present answer.
     pub async fn correct_answers(&self, run: &Arc<Run>) -> Result<Vec<Value>, Text> {
         let expression = self.expression().ok_or_else(|| text!("the check defines no correct answer"))?;
         let mut results = run.measurements.values(&self.id, expression.cel.source());
-        match run.evaluate(expression).await {
-            Ok(present) if !results.contains(&present) => results.push(present),
-            Err(error) if results.is_empty() => return Err(error),
-            _ => {}
+        let when_answered = run.measurements.values_when_answered(&self.id, expression.cel.source());
+        let present = match run.evaluate(expression).await {
+            Err(error) if results.is_empty() && when_answered.is_empty() => return Err(error),
+            present => present.ok(),
+        };
+        for value in present.into_iter().chain(when_answered) {
+            if !results.contains(&value) {
+                results.push(value);
+            }
         }
         if self.equals.is_some() {
             return Ok(results);
@@ -316,19 +336,6 @@ impl AnswerCheck {
             }
         }
         Ok(answers)
-    }
-
-    /// Whether to use the value that the submission reports from its own run. In a replay, only a number with a small
-    /// difference is accepted: a real clock is less regular, and one more lease renewal adds a revision. Older
-    /// submissions have no details for a replay, so their value is used and the report says so.
-    fn accepts_reported(&self, run: &Run, reported: &Value, computed: Option<&[Value]>) -> bool {
-        let is_close = |right: &Value| match (right.as_f64(), reported.as_f64()) {
-            (Some(right), Some(reported)) => {
-                (right - reported).abs() <= (right.abs() * REPLAY_TOLERANCE).max(REPLAY_TOLERANCE_MIN)
-            }
-            _ => false,
-        };
-        !run.is_replay() || computed.is_some_and(|correct| correct.iter().any(is_close))
     }
 
     /// Whether an answer is correct. If it can be read in several ways, one correct reading is enough.
@@ -421,6 +428,15 @@ impl AnswerCheck {
         }
         true
     }
+}
+
+/// Whether a number from the student's own run is as near to a computed one as two runs are to each other: a real clock is
+/// less regular, and one more lease renewal adds a revision.
+fn is_close(reported: &Value, computed: Option<&[Value]>) -> bool {
+    let Some(reported) = reported.as_f64() else { return false };
+    let mut numbers = computed.unwrap_or_default().iter().filter_map(Value::as_f64);
+    numbers
+        .any(|right| (right - reported).abs() <= (right.abs() * REPLAY_TOLERANCE).max(REPLAY_TOLERANCE_MIN))
 }
 
 /// Returns the result of a question. Its finding has no subject, so that a report has the answer as its actual value.

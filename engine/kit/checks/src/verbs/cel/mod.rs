@@ -19,7 +19,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `cel: "size(etcd.members) == 3"`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -35,9 +35,15 @@ impl CheckVerb for CelCheck {
         if self.0.depends_on_time() { Input::Clock } else { Input::State }
     }
 
-    fn is_state(&self) -> bool {
+    fn sort(&self) -> Sort {
+        // Any other variable is about the history of the task.
         let variables = self.0.cel.expression().variables();
-        !variables.is_empty() && variables.iter().all(|name| self.0.objects.contains_key(name))
+        let reads_only_objects = variables.iter().all(|name| self.0.objects.contains_key(name));
+        if reads_only_objects && !variables.is_empty() { Sort::State } else { Sort::Event }
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        self.0.objects.values().cloned().collect()
     }
 
     fn code(&self) -> Option<&str> {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_notation::objects::ObjectRef;
 use labkit_reports::request_info::is_client;
 use labkit_run::cluster::Through;
 use labkit_run::findings::bounds::within;
@@ -20,7 +21,7 @@ use serde_json::Value;
 
 use super::during::During;
 use super::selection::{Selection, covers, differences};
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 use nearest::{Mismatch, ObservedWrite};
 
 /// `changed: {of: {kind: ConfigMap, name: prices}, field: data.coffee, through: api}`. Reads, dry runs, refused
@@ -106,12 +107,25 @@ impl CheckVerb for ChangedCheck {
         self.of.is_some() && !names_client && self.during.is_none() && self.through != Some(Through::Etcd)
     }
 
-    fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
+    fn selectors(&self) -> Vec<ObjectRef> {
         self.of.iter().map(Selection::selector).collect()
     }
 
     fn input(&self) -> Input {
         Input::Store
+    }
+
+    fn sort(&self) -> Sort {
+        Sort::of_count(self.is, self.at_most)
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        let is_update = self.how == Some(How::Updated) || self.field.is_some();
+        if is_update { self.selectors() } else { Vec::new() }
+    }
+
+    fn changes_only_with_steps(&self) -> bool {
+        matches!(self.through, Some(Through::Api | Through::Etcd))
     }
 
     fn occurrence_key(&self) -> Option<FoldKey> {

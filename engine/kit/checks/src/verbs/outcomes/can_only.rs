@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 use crate::verbs::can::{access, groups_of, permission, place_in_grant};
 
 /// `canOnly: {as: jane, rules: [{verb: "get,list", resource: pods, namespace: dev}]}`. What Kubernetes grants every
@@ -71,8 +71,12 @@ impl CheckVerb for CanOnly {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
     }
 
     fn is_outcome(&self) -> bool {

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_notation::objects::ObjectRef;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator, text_verb};
 use labkit_sim::ComponentState;
 use labkit_text::{Text, text};
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 use crate::verbs::during::{During, names};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,6 +44,14 @@ macro_rules! component_state {
         impl CheckVerb for $Name {
             fn input(&self) -> Input {
                 Input::State
+            }
+
+            fn sort(&self) -> Sort {
+                Sort::State
+            }
+
+            fn needed(&self) -> Vec<ObjectRef> {
+                Vec::new()
             }
 
             fn is_outcome(&self) -> bool {

@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
@@ -28,8 +28,12 @@ impl CheckVerb for Gone {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        Vec::new()
     }
 
     fn is_outcome(&self) -> bool {

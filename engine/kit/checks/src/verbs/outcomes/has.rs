@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::amount::Amount;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `has: configmap/prices`, or `has: {of: configmap/prices, fields: {data: {tea: "4"}}}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -50,8 +50,12 @@ impl CheckVerb for Has {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.of.clone()]
     }
 
     fn is_outcome(&self) -> bool {
@@ -206,8 +210,12 @@ impl CheckVerb for Matches {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        self.parts().into_iter().map(|part| part.of).collect()
     }
 
     fn is_outcome(&self) -> bool {

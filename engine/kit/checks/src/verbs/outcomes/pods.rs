@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use super::amount::Amount;
 use super::pod_traits::with_pod_traits;
 use super::stored::StoredPod;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 with_pod_traits! {
     /// `pods: {of: deployment/web, are: Ready, count: {atLeast: 2}}`. Unlike `runs`, it does not ask for a finished
@@ -104,9 +104,13 @@ impl CheckVerb for Pods {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        let is_event = matches!(self.are, Some(PodState::Terminating | PodState::Restarted));
-        !is_event || self.count.is_some_and(Amount::is_zero)
+    fn sort(&self) -> Sort {
+        let is_passing = matches!(self.are, Some(PodState::Terminating | PodState::Restarted));
+        if is_passing && !self.count.is_some_and(Amount::is_zero) { Sort::Event } else { Sort::State }
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.of.clone()]
     }
 
     fn is_outcome(&self) -> bool {

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::amount::Amount;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// The largest release after decompression.
 const BYTES_MAX: u64 = 16 << 20;
@@ -100,8 +100,12 @@ impl CheckVerb for ReleaseCheck {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        self.selectors()
     }
 
     fn is_outcome(&self) -> bool {

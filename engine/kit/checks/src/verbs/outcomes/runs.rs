@@ -22,7 +22,7 @@ use serde_json::Value;
 use super::amount::Amount;
 use super::pod_traits::with_pod_traits;
 use super::stored::StoredPod;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 
 with_pod_traits! {
     /// `runs: deployment/web`, or `runs: {of: deployment/web, image: "nginx:1.27", pods: 3}`. The other fields apply to
@@ -51,12 +51,12 @@ impl CheckVerb for Runs {
         Input::State
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
     }
 
-    fn lasts_in_trial(&self) -> bool {
-        true
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.of.clone()]
     }
 
     fn is_outcome(&self) -> bool {

@@ -26,7 +26,7 @@ use self::certificate::CertificateMatch;
 use self::content::Content;
 use self::manifests::ManifestMatch;
 use super::amount::Amount;
-use crate::check_verb::{CheckVerb, Input};
+use crate::check_verb::{CheckVerb, Input, Sort};
 use crate::verbs::pod_or_node::PodOrNode;
 use crate::verbs::text_match::TextMatch;
 
@@ -76,8 +76,12 @@ impl CheckVerb for FileCheck {
         Input::Containers
     }
 
-    fn is_state(&self) -> bool {
-        true
+    fn sort(&self) -> Sort {
+        Sort::State
+    }
+
+    fn needed(&self) -> Vec<ObjectRef> {
+        vec![self.place.selector()]
     }
 
     fn is_outcome(&self) -> bool {
