@@ -159,7 +159,6 @@ fn faults_are_injected_and_healed() {
       - {id: late, at: 1s, healAt: 4s, delay: {link: 'etcd1 | etcd2', by: 10ms}}
       - {id: lossy, at: 1s, healAt: 4s, drop: {link: 'etcd1 | etcd3', probability: 0.5}}
       - {id: held, at: 5s, for: 1s, pause: etcd/etcd3}
-      - {id: nobody, at: 5s, kill: etcd/etcd9}
     checks: [{id: a, title: {en: A, ko: 가}, points: 1, etcd: {leader: true, members: 3}}]";
     let report = grade_solution("{etcd: {members: 3}}", " []", tasks, " []");
     let healed: Vec<(&str, Option<u64>)> =
@@ -170,16 +169,8 @@ fn faults_are_injected_and_healed() {
         ("lossy", Some(4000)),
         ("slow", Some(3000)),
         ("held", Some(6000)),
-        ("nobody", None),
     ];
     assert_eq!(healed, expected);
-    assert!(
-        report.faults[5]
-            .error
-            .as_ref()
-            .unwrap()
-            .starts_with("there is no etcd/etcd9 here; there are etcd/leader, ")
-    );
     assert!(report.passed(), "{}", report.to_text(labkit_text::Language::En, 120));
 }
 

@@ -252,7 +252,7 @@ impl TestCluster {
         {
             (expected, found) = (without_counts(&expected), without_counts(&found));
         }
-        if matches!(self.driver, Driver::Real(_)) {
+        if matches!(self.driver, Driver::Real(_) | Driver::Processes(_)) {
             // On a busy machine, an additional election may happen.
             (expected, found) = (without_terms(&expected), without_terms(&found));
         }

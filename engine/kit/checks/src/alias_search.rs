@@ -3,10 +3,9 @@
 //!
 //! Invariant: unless the search reaches its limit, the points of its choice depend neither on names nor on any order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
 use labkit_run::state::Run;
 
@@ -64,6 +63,14 @@ struct Cost {
     failed_conditions: usize,
     aliases_without_object: usize,
     facts: usize,
+}
+
+/// The objects that one alias has yet to try.
+struct Branch {
+    /// The cost of the assignment of the aliases before it.
+    least: Cost,
+    unrated: VecDeque<Option<usize>>,
+    costlier: BTreeSet<(Cost, Option<usize>)>,
 }
 
 /// What a search minimizes.
@@ -179,47 +186,53 @@ impl<'a> Search<'a> {
         self.objective = objective;
         self.ratings_left = ratings_max;
         let least = self.rate(&[]).await;
-        self.explore(&mut Assignment::new(), least).await;
+        self.explore(least).await;
         self.ratings_left > 0 || !self.beats_best(least)
     }
 
-    /// Tries the completions of an assignment whose cost is at least `least`.
-    fn explore<'b>(&'b mut self, assignment: &'b mut Assignment, least: Cost) -> BoxFuture<'b, ()> {
-        Box::pin(async move {
-            let Some(candidates) = self.candidates.get(assignment.len()) else {
-                if self.beats_best(least) {
-                    self.best = Some((least, assignment.clone()));
-                }
-                return;
+    /// Tries all assignments, which cost at least `least`. It keeps a stack of its own, because a task can have many aliases.
+    async fn explore(&mut self, least: Cost) {
+        let mut assignment = Assignment::new();
+        let mut branches = Vec::from_iter(self.branch(&assignment, least));
+        while let Some(depth) = branches.len().checked_sub(1) {
+            assignment.truncate(depth);
+            let Some((cost, option)) = self.next_option(&mut branches[depth], &assignment).await else {
+                branches.pop();
+                continue;
             };
-            let mut options: Vec<Option<usize>> = candidates.iter().copied().map(Some).collect();
-            options.retain(|option| !assignment.contains(option));
-            options.push(None);
+            assignment.push(option);
+            branches.extend(self.branch(&assignment, cost));
+        }
+    }
 
-            // An option that costs nothing more is followed at once, which spares right work the rating of the others.
-            let mut costlier = Vec::new();
-            for option in options {
-                if !self.is_worth_trying(least) {
-                    return;
-                }
-                assignment.push(option);
-                let cost = self.rate(assignment).await;
-                if self.weighed(cost) == self.weighed(least) {
-                    self.explore(assignment, cost).await;
-                } else {
-                    costlier.push((cost, option));
-                }
-                assignment.pop();
+    /// Returns the options for the next alias. A complete assignment has none, and is kept if it is the best.
+    fn branch(&mut self, assignment: &Assignment, least: Cost) -> Option<Branch> {
+        let Some(candidates) = self.candidates.get(assignment.len()) else {
+            if self.beats_best(least) {
+                self.best = Some((least, assignment.clone()));
             }
-            costlier.sort_by_key(|(cost, _)| *cost);
-            for (cost, option) in costlier {
-                if self.is_worth_trying(cost) {
-                    assignment.push(option);
-                    self.explore(assignment, cost).await;
-                    assignment.pop();
-                }
+            return None;
+        };
+        let free = candidates.iter().copied().map(Some).filter(|option| !assignment.contains(option));
+        Some(Branch { least, unrated: free.chain([None]).collect(), costlier: BTreeSet::new() })
+    }
+
+    /// An option that costs nothing more is followed at once, which spares right work the rating of the others.
+    async fn next_option(
+        &mut self,
+        branch: &mut Branch,
+        assignment: &Assignment,
+    ) -> Option<(Cost, Option<usize>)> {
+        while self.is_worth_trying(branch.least)
+            && let Some(option) = branch.unrated.pop_front()
+        {
+            let cost = self.rate(&[&assignment[..], &[option]].concat()).await;
+            if self.weighed(cost) == self.weighed(branch.least) {
+                return Some((cost, option));
             }
-        })
+            branch.costlier.insert((cost, option));
+        }
+        branch.costlier.pop_first().filter(|(cost, _)| self.is_worth_trying(*cost))
     }
 
     fn is_worth_trying(&self, least: Cost) -> bool {

@@ -13,7 +13,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use tokio::task::JoinHandle;
 
-use crate::check::Check;
+use crate::check::{Check, Timing};
+use crate::timing::evaluate_once;
 use crate::verbs::answer::{AnswerCheck, AnswerLimit};
 use crate::verbs::selection::Selection;
 
@@ -153,14 +154,26 @@ impl Task {
     /// Notes what is right at this moment, at which the student answers a question. The caller need not wait for the result,
     /// which takes long if the API server is down.
     pub fn measure_for_answer(&self, run: &Arc<Run>, question: &str) -> JoinHandle<()> {
-        let checks: Vec<AnswerCheck> =
-            self.answer_checks().filter(|check| check.id == question).cloned().collect();
-        let measured_run = run.clone();
+        let (task, question, measured_run) = (self.clone(), question.to_owned(), run.clone());
         run.component().spawn(async move {
-            for check in checks {
-                check.measure_for_answer(&measured_run).await;
+            for check in &task.checks {
+                if let Some(answer) = check.answer.as_ref().filter(|answer| answer.id == question) {
+                    answer.measure_for_answer(&measured_run, task.is_answerable(&measured_run, check)).await;
+                }
             }
         })
+    }
+
+    /// Whether the checks in a question's `after` hold, as far as this moment shows.
+    async fn is_answerable(&self, run: &Arc<Run>, question: &Check) -> bool {
+        for check in self.checks.iter().filter(|check| question.after.contains(&check.id)) {
+            let is_of_moment =
+                matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_) | Timing::Always(_));
+            if is_of_moment && !evaluate_once(run, &check.without_trials()).await.passed {
+                return false;
+            }
+        }
+        true
     }
 
     pub fn answer_checks(&self) -> impl Iterator<Item = &AnswerCheck> {

@@ -44,13 +44,18 @@ impl AnswerCheck {
         });
     }
 
-    /// Notes the value of this moment as one for which the present answer was given.
-    pub async fn measure_for_answer(&self, run: &Run) {
-        // While Raft messages are held, only the student's requests may be in flight.
-        let Some(expression) = self.expression().filter(|_| !run.holds_messages()) else { return };
-        if let Ok(value) = run.evaluate(expression).await {
+    /// Notes the value of this moment as one for which the present answer was given, if the question can be answered by now.
+    pub(crate) async fn measure_for_answer(&self, run: &Run, is_answerable: impl Future<Output = bool>) {
+        let Some(expression) = self.expression_of_moment(run) else { return };
+        if let (Ok(value), true) = futures::future::join(run.evaluate(expression), is_answerable).await {
             run.measurements.note_when_answered(&self.id, expression.cel.source(), value);
         }
+    }
+
+    /// The expression, unless the question has moments of its own. While Raft messages are held, only the student's requests
+    /// may be in flight.
+    fn expression_of_moment(&self, run: &Run) -> Option<&Condition> {
+        self.expression().filter(|_| self.measured_when.is_none() && !run.holds_messages())
     }
 
     /// Whether the present answer was right at a moment at which it was given.
@@ -61,7 +66,7 @@ impl AnswerCheck {
     }
 
     pub async fn is_right_now(&self, run: &Run) -> bool {
-        let Some(expression) = self.expression().filter(|_| !run.holds_messages()) else { return false };
+        let Some(expression) = self.expression_of_moment(run) else { return false };
         run.evaluate(expression).await.is_ok_and(|value| self.is_answered_by(run, &value))
     }
 
