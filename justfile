@@ -103,4 +103,5 @@ soak: && heal
     LABKIT_SEEDS=200 cargo test --workspace --lib --test it -- copies::
     LABKIT_SEEDS=300 cargo test --workspace --test kit -- random_play
     LABKIT_SEEDS=2000 cargo test --workspace --test kit -- one_judge
+    LABKIT_SEEDS=2000 cargo test --workspace --test it -- random_terms
     LABKIT_SEEDS=10000 cargo test --workspace --test work -- random_histories

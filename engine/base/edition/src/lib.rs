@@ -14,7 +14,12 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
 #[schemars(inline)]
-pub struct Edition(#[schemars(range(min = 1, max = Edition::CURRENT.0))] u32);
+pub struct Edition {
+    #[schemars(range(min = 1, max = Edition::CURRENT.number))]
+    number: u32,
+    #[serde(skip)]
+    has_all_refusals: bool,
+}
 
 /// A behaviour that earlier editions lack.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,8 +60,8 @@ pub enum Difference {
 
 impl Difference {
     /// The table of differences, with the edition that has introduced each.
-    const fn since(self) -> Edition {
-        Edition(match self {
+    const fn since(self) -> u32 {
+        match self {
             Difference::Latencies => 2,
             Difference::LongerNodeFiles => 2,
             Difference::EarlySleep => 3,
@@ -72,20 +77,34 @@ impl Difference {
             Difference::RuntimeRefusals => 4,
             Difference::Kubernetes37 => 4,
             Difference::RenamedEvents => 4,
-        })
+        }
+    }
+
+    /// Whether earlier editions let something work that fails on a real cluster.
+    const fn is_refusal(self) -> bool {
+        matches!(self, Difference::StrictPrograms | Difference::RuntimeRefusals)
     }
 }
 
 /// The entries among the winners of elections by which recordings without the field `edition` state theirs.
-const MARKS: [(&str, Edition); 2] = [("latencies", Edition(2)), ("sleep", Edition(3))];
+const MARKS: [(&str, Edition); 2] = [("latencies", Edition::numbered(2)), ("sleep", Edition::numbered(3))];
 
 impl Edition {
-    pub const FIRST: Edition = Edition(1);
+    pub const FIRST: Edition = Edition::numbered(1);
     /// The edition of new work, and of submissions that are written by hand.
-    pub const CURRENT: Edition = Edition(4);
+    pub const CURRENT: Edition = Edition::numbered(4);
+
+    const fn numbered(number: u32) -> Edition {
+        Edition { number, has_all_refusals: false }
+    }
 
     pub fn has(self, difference: Difference) -> bool {
-        self >= difference.since()
+        self.number >= difference.since() || (self.has_all_refusals && difference.is_refusal())
+    }
+
+    /// Returns an edition with the same timing, which refuses all that the current one refuses.
+    pub fn with_all_refusals(self) -> Edition {
+        Edition { has_all_refusals: true, ..self }
     }
 
     /// Whether this labkit can replay work of this edition.
@@ -114,7 +133,7 @@ impl Default for Edition {
 
 impl fmt::Display for Edition {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(formatter)
+        self.number.fmt(formatter)
     }
 }
 
@@ -126,7 +145,7 @@ mod tests {
     fn check(stated: Edition, marks: &[&str], expected: u32) {
         let entries = marks.iter().chain(&["etcd, term 2"]);
         let mut winners = entries.map(|race| ((*race).to_owned(), "any".to_owned())).collect();
-        assert_eq!(stated.with_marks(&mut winners), Edition(expected));
+        assert_eq!(stated.with_marks(&mut winners), Edition::numbered(expected));
         assert_eq!(Vec::from_iter(winners.keys()), ["etcd, term 2"]);
     }
 
@@ -139,14 +158,15 @@ mod tests {
 
     #[test]
     fn a_stated_edition_stays() {
-        check(Edition(2), &[], 2);
-        check(Edition(99), &["sleep"], 99);
+        check(Edition::numbered(2), &[], 2);
+        check(Edition::numbered(99), &["sleep"], 99);
     }
 
     #[test]
     fn an_edition_has_the_differences_of_the_earlier_ones() {
         let has = |number| {
-            [Difference::Latencies, Difference::EarlySleep].map(|difference| Edition(number).has(difference))
+            [Difference::Latencies, Difference::EarlySleep]
+                .map(|difference| Edition::numbered(number).has(difference))
         };
         assert_eq!([1, 2, 3].map(has), [[false, false], [true, false], [true, true]]);
     }

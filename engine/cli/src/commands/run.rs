@@ -241,6 +241,7 @@ impl<'a> Job<'a> {
             reveal_answers: self.name == "solution" && !self.is_students,
             live_seeds_only: false,
             skips_timeline: false,
+            has_all_refusals: false,
         }
     }
 

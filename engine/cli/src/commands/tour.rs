@@ -45,6 +45,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TourArguments) -> Outco
         reveal_answers: true,
         live_seeds_only: false,
         skips_timeline: false,
+        has_all_refusals: false,
         student: None,
     };
     let report = grade(&lab, &lab.start, &options);

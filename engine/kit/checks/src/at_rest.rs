@@ -42,6 +42,14 @@ pub(crate) enum Until {
     Fails,
 }
 
+/// What has become of a check after its first verdict.
+enum Course {
+    /// Time cannot change the verdict.
+    Decided,
+    HeldSince(Duration),
+    Failed(Box<Judgement>),
+}
+
 impl Check {
     /// Whether the check has to hold for the period of rest. The author can give a state a period of its own.
     pub fn must_last(&self) -> bool {
@@ -120,24 +128,30 @@ pub async fn judge_at_rest(
     let rest = await_rest(run).boxed().shared();
     // Each check first gets time to pass, and then has to keep passing. All checks do so at the same time.
     let mut first_results = Vec::new();
-    let mut later_failures = Vec::new();
+    let mut later_courses = Vec::new();
     for (check, judged) in task.checks.iter().zip(&present) {
         let first_result = await_first_pass(run, check, judged, rest.clone()).boxed().shared();
         first_results.push(first_result.clone());
-        later_failures
-            .push(async { lasting_failure(run, check, first_result.await, rest.clone()).await }.boxed());
+        later_courses.push(async { follow(run, check, first_result.await, rest.clone()).await }.boxed());
     }
     let all_results =
         async { refresh_outdated(run, task, watches, &present, join_all(first_results).await).await };
     // The observation has to begin now, and to go on while no check waits for it.
     let observation = rest.clone().then(|_| std::future::pending());
-    let (results, failures) = tokio::select! {
+    let (results, courses) = tokio::select! {
         biased;
-        both = futures::future::join(all_results, join_all(later_failures)) => both,
+        both = futures::future::join(all_results, join_all(later_courses)) => both,
         never = observation => never,
     };
     let mut verdicts = Vec::new();
-    for ((failure, result), present) in failures.into_iter().zip(results).zip(&present) {
+    for (((check, course), result), present) in task.checks.iter().zip(courses).zip(results).zip(&present) {
+        let failure = match course {
+            Course::Failed(failure) => Some(*failure),
+            Course::HeldSince(began) if check.must_last() && run.cluster.simulation().is_none() => {
+                failure_since(run, check, began).await
+            }
+            Course::HeldSince(_) | Course::Decided => None,
+        };
         // The report's timeline is that of the student's cluster, which may never get this far.
         verdicts.push(Judgement { at: present.at, ..failure.unwrap_or(result) });
     }
@@ -163,6 +177,25 @@ pub(crate) async fn judge_script(run: &Arc<Run>, check: &Check) -> Judgement {
 async fn failure_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<Judgement> {
     let began = run.now();
     let failure = evaluate_until(run, &check.lasting_part(), Until::Fails, time).await;
+    explained_failure(run, check, failure, began).await
+}
+
+/// A real cluster's period of rest is short, so all that labkit has seen while it waited for the other checks counts, too.
+async fn failure_since(run: &Arc<Run>, check: &Check, began: Duration) -> Option<Judgement> {
+    run.cluster.count_restarts_within(Some(run.now() - began));
+    let latest = evaluate_once(run, &check.lasting_part()).await;
+    let failure = explained_failure(run, check, latest, began).await;
+    run.cluster.count_restarts_within(None);
+    failure
+}
+
+/// Explains the latest verdict of a check that held at the time `began`. Returns `None` if it still holds.
+async fn explained_failure(
+    run: &Arc<Run>,
+    check: &Check,
+    failure: Judgement,
+    began: Duration,
+) -> Option<Judgement> {
     if failure.passed {
         return None;
     }
@@ -205,21 +238,19 @@ async fn await_first_pass(
     failure
 }
 
-/// Follows a check that has passed, and returns its first failure. A failure is forgiven if the check recovers before the
+/// Follows a check that has passed, up to its first failure. A failure is forgiven if the check recovers before the
 /// cluster comes to rest, and then holds for its whole time.
-async fn lasting_failure(
-    run: &Arc<Run>,
-    check: &Check,
-    first: Judgement,
-    rest: RestReached<'_>,
-) -> Option<Judgement> {
+async fn follow(run: &Arc<Run>, check: &Check, first: Judgement, rest: RestReached<'_>) -> Course {
     if !first.passed || !check.is_undecided(&first) {
-        return None;
+        return Course::Decided;
     }
     let condition = check.lasting_part();
-    let mut failure = failure_within(run, check, check.holding_time(run)).await?;
+    let began = run.now();
+    let Some(mut failure) = failure_within(run, check, check.holding_time(run)).await else {
+        return Course::HeldSince(began);
+    };
     if check.timing() == Timing::Throughout {
-        return Some(failure);
+        return Course::Failed(Box::new(failure));
     }
     let mut has_passed_again = false;
     while rest.peek().is_none() {
@@ -227,8 +258,9 @@ async fn lasting_failure(
         tokio::time::sleep(RETRY_PAUSE).await;
         if await_pass(run, &condition, Duration::ZERO, &rest).await.passed {
             has_passed_again = true;
+            let began = run.now();
             if evaluate_until(run, &condition, Until::Fails, check.holding_time(run)).await.passed {
-                return None;
+                return Course::HeldSince(began);
             }
         }
     }
@@ -239,7 +271,7 @@ async fn lasting_failure(
     } else if run.audience() == Audience::Author && check.at_rest.is_none() && check.must_last() {
         notes.push(text!("If this state is meant to pass, add `atRest: false` to the check."));
     }
-    Some(failure)
+    Course::Failed(Box::new(failure))
 }
 
 /// Evaluates rules, questions and trials again if waiting for the other checks may have changed them. That is the moment

@@ -20,8 +20,6 @@ use crate::protocol::PortableWork;
 #[derive(Debug)]
 pub struct Clusters {
     pub(crate) pool: ClusterPool,
-    /// A warning for each report.
-    pub(crate) warning: Option<Text>,
     pub(crate) language: Language,
 }
 
@@ -67,11 +65,10 @@ impl Clusters {
             None => {}
         }
         report.warnings.extend(refused_manifests(&report, submission));
-        report.warnings.extend(self.warning.clone());
         let work = summarize_work(lab, submission, &report);
         // The run cannot be repeated, so its report keeps all evidence.
         let notes = notes.clone();
-        let replay = Replay { report, notes, claim: None, points_as_played: None, work, picture: None };
+        let replay = Replay { report, notes, work, ..Replay::default() };
         Some(GradeResult::Report(Box::new(replay)))
     }
 

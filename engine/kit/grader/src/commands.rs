@@ -137,12 +137,5 @@ fn grade(lab: &LabFolder, job: Job, interrupted: &AtomicBool) -> Result<Answer, 
     report.points = tried.points;
     report.warnings = tried.warnings;
     let work = Work { is_only_source: true, ..Work::default() };
-    Ok(Answer::Report(Box::new(Replay {
-        report,
-        notes: Vec::new(),
-        claim: None,
-        points_as_played: None,
-        work,
-        picture: None,
-    })))
+    Ok(Answer::Report(Box::new(Replay { report, work, ..Replay::default() })))
 }

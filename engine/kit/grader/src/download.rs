@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use jiff::Timestamp;
 use labkit_course::LabFolder;
 use labkit_reports::report::{Platform, Source};
 use labkit_roster::Student;
@@ -46,6 +47,8 @@ pub(crate) struct Upload {
     pub beside: Vec<OsString>,
     /// The folder of the student in the folder of a class, or those of a team's members.
     pub class_folders: Vec<PathBuf>,
+    /// The beginning and the end of each of the student's sittings, if the lab is an exam of a class.
+    pub sittings: Vec<(Timestamp, Timestamp)>,
     /// The student as Gradescope describes them, followed by the other members of the group.
     pub submitters: Vec<Student>,
     /// A number of the platform that grows with every upload, or 0.
@@ -157,6 +160,7 @@ impl Upload {
             path,
             beside: Vec::new(),
             class_folders: Vec::new(),
+            sittings: Vec::new(),
             submitters: Vec::new(),
             sequence: 0,
             is_anonymous: false,

@@ -1,12 +1,12 @@
 //! The result of grading one submission, or one of its versions.
 
-use labkit_reports::report::{FailedReplay, Outcome, Report, Work};
+use labkit_reports::report::{FailedReplay, Outcome, Question, Report, Work};
 use serde::{Deserialize, Serialize};
 
 use crate::variants::Claim;
 
 /// The result of replaying a submission.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Replay {
     pub report: Report,
     /// Notes for the student about the submitted files.
@@ -14,6 +14,9 @@ pub struct Replay {
     pub claim: Option<Claim>,
     /// The points with the variants that the student worked on, if the report has others and they earn more.
     pub points_as_played: Option<u32>,
+    /// Whether the lab and the variants are those of the student's run, so that the replay must earn what that has shown.
+    pub is_as_played: bool,
+    pub questions: Vec<Question>,
     pub work: Work,
     /// The packed picture of the run.
     pub picture: Option<String>,
@@ -34,6 +37,10 @@ impl GradeResult {
             GradeResult::Report(replay) => replay.report.points,
             GradeResult::Failed(..) => 0,
         }
+    }
+
+    pub fn has_full_marks(&self) -> bool {
+        matches!(self, GradeResult::Report(replay) if replay.report.points == replay.report.points_max)
     }
 
     /// Returns the reason if the grader has failed. An invalid submission is not such a failure.

@@ -6,17 +6,18 @@ use std::sync::{Once, OnceLock};
 
 use labkit_course::LabFolder;
 use labkit_replay::report::empty;
-use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source, Work};
+use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
 use labkit_submission_files::kept::Kept;
-use labkit_text::{Text, text};
+use labkit_text::Text;
 use parking_lot::Mutex;
 
 use crate::class::StudentSubmission;
 use crate::commit_time::commit_time;
+use crate::doubts;
 use crate::grade_result::GradeResult;
 use crate::history::Assessment;
 use crate::pool::{Notice, Pool, StartError};
-use crate::results::{EarlierGrade, Reports, Results};
+use crate::results::{EarlierGrade, Reports, Results, zip_digest};
 
 /// The submissions of a class, with their grades so far.
 #[derive(Debug)]
@@ -114,8 +115,7 @@ impl<'a> Grading<'a> {
 
     pub fn into_report(self) -> ClassReport {
         let not_reached = self.pending().map(|(_, submitted)| submitted.student.clone()).collect();
-        let mut submissions: Vec<_> = self.grades.into_iter().flatten().collect();
-        warn_about_practice(&mut submissions);
+        let submissions = self.grades.into_iter().flatten().collect();
         ClassReport {
             lab: self.lab.name().to_owned(),
             title: self.lab.lab.title.clone(),
@@ -127,23 +127,6 @@ impl<'a> Grading<'a> {
     }
 }
 
-/// If the class took an exam, marks the submissions that do not come from its handout.
-fn warn_about_practice(submissions: &mut [GradedSubmission]) {
-    let took_exam = |graded: &GradedSubmission| live_work(graded).is_some_and(|work| work.exam.is_some());
-    let practised = |graded: &GradedSubmission| live_work(graded).is_some_and(|work| work.exam.is_none());
-    if !submissions.iter().any(took_exam) {
-        return;
-    }
-    for graded in submissions.iter_mut().filter(|graded| practised(graded)) {
-        graded.warnings.push(text!("unlike others in the class, this submission does not come from the exam handout; it may have been made with hints and without a time limit"));
-    }
-}
-
-/// Returns the work of a submission, unless it is only a source file, which cannot show how it was made.
-fn live_work(graded: &GradedSubmission) -> Option<&Work> {
-    graded.work.as_ref().filter(|work| !work.is_only_source)
-}
-
 /// Summarizes a result and writes its reports. Returns the error if they cannot be written.
 fn store(
     lab: &LabFolder,
@@ -152,7 +135,8 @@ fn store(
     assessment: Assessment,
     kept: Option<&Kept>,
 ) -> (GradedSubmission, Option<io::Error>) {
-    let Assessment { result, source, choice, failed_replay, divergence, warnings, .. } = assessment;
+    let Assessment { result, source, choice, failed_replay, divergence, warnings, question, .. } = assessment;
+    let mut questions = Vec::from_iter(question);
     let mut picture = None;
     let mut claim = None;
     let mut points_as_played = None;
@@ -162,8 +146,13 @@ fn store(
             picture = replay.picture;
             claim = replay.claim;
             points_as_played = replay.points_as_played;
+            questions.extend(replay.questions);
             work = Some(replay.work);
             (replay.report, Outcome::Graded, replay.notes)
+        }
+        // An upload without work may have a rival with some.
+        GradeResult::Failed(Outcome::Absent, problems) if !questions.is_empty() => {
+            (empty(&lab.lab, submitted.seed, &submitted.student), Outcome::Refused, problems)
         }
         // No report is written, so that a grade from an earlier run is kept.
         GradeResult::Failed(Outcome::Absent, problems) if choice.is_none() => {
@@ -184,6 +173,12 @@ fn store(
         GradedSubmission { source, lab_digest, points_as_played, work, choice, failed_replay, ..graded };
     graded.divergence = divergence.or(graded.divergence);
     graded.warnings.extend(warnings);
+    let version = graded.choice.as_ref().and_then(|choice| choice.version).map(|version| version.to_string());
+    graded.work_digest = version.or_else(|| kept.map(|kept| zip_digest(&kept.zip()))).unwrap_or_default();
+    if !graded.outcome.is_pending() {
+        questions.extend(doubts::of_work::questions(&lab.lab, &graded));
+        graded.questions = questions;
+    }
     if outcome == Outcome::Absent {
         graded.tasks.clear();
     }

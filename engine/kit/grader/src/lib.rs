@@ -9,7 +9,9 @@
 //! - [`Rules`]: the grading policy, with its deadlines resolved. `penalty`: the cost of late work. `terms`: a student's
 //!   deadline and penalty, and the instructor's decision.
 //! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
+//! - `doubts`: the questions that keep a grade pending. [`Decisions`]: the instructor's answers.
 //! - [`Grading`]: grades them and collects the results. `Results`: stores the reports, and finds those of an earlier run.
+//!   `content`: whether a submission has changed.
 //!   `commit_time`: when a repository was submitted. `result_paths`: the names of the files. `stored`: reads them.
 //!   `output`: writes them, and keeps the instructor's files. `out_folder`: tells them from those files.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
@@ -30,7 +32,9 @@ pub mod class_work;
 mod clusters;
 mod commands;
 mod commit_time;
+mod content;
 mod course_downloads;
+mod doubts;
 mod download;
 mod grade_result;
 mod gradebook;
@@ -57,6 +61,7 @@ pub mod worker;
 
 pub use acceptance::Acceptance;
 pub use commands::serve_command;
+pub use doubts::Decisions;
 pub use download::ClassError;
 pub use gradebook::{
     Answer, AnswerSheet, Change, Concern, Feedback, Grade, Gradebook, GradedLab, LoweredGrade, Marking,

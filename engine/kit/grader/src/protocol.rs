@@ -15,6 +15,7 @@ use labkit_text::{Language, Text};
 use labkit_work::Version;
 use serde::{Deserialize, Serialize};
 
+use crate::class::Form;
 use crate::grade_result::Replay;
 use crate::history::History;
 use crate::variants::Assignment;
@@ -31,6 +32,9 @@ pub struct GradeRequest {
     /// Names of the student's other files beside `path`.
     pub beside: Vec<OsString>,
     pub origin: Origin,
+    pub form: Form,
+    /// The index of the submission, if the upload has several.
+    pub alternative: usize,
     /// The version to replay, if the submission has a history.
     pub version: Option<Version>,
     pub student: String,

@@ -4,6 +4,10 @@ use std::path::{Path, PathBuf};
 
 use labkit_sim::seed::fnv1a;
 
+/// The instructor's decisions and the teams of each lab, in the folder of `--out`.
+pub(crate) const DECISIONS_IN_RESULTS: &str = ".decisions.json";
+pub(crate) const TEAMS_IN_RESULTS: &str = ".teams";
+
 /// Maximum length of a file name that is derived from a student's name, in bytes.
 const NAME_MAX: usize = 120;
 

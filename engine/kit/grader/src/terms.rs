@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use labkit_course::policy::LatePenalty;
-use labkit_work::{Candidate, EntryId};
+use labkit_work::{Candidate, EntryId, Receipt};
 use serde::{Deserialize, Serialize};
 
 use crate::penalty::{days_late, deadline, penalty_percent};
@@ -25,7 +25,16 @@ pub struct Terms {
     pub late: LatePenalty,
     /// The end of an exam, including the extra time that the student has now.
     pub exam_end: Option<Timestamp>,
+    /// The beginning and the end of each of the student's sittings. Empty in reports of 0.3.0 and earlier.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub sittings: Vec<(Timestamp, Timestamp)>,
     pub accepted: Option<EntryId>,
+    /// The id of the question about submissions of unknown order.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rivals: Option<String>,
+    /// The index of the submission that counts, if the upload has several.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alternative: Option<usize>,
     /// The digest of a separately submitted file, which competes with the work.
     pub upload_digest: Option<String>,
 }
@@ -47,11 +56,13 @@ impl Terms {
     }
 
     /// Returns the end of the exam that applies to a version, if any. Work that was in time when it arrived stays so,
-    /// even if the exam is shortened afterwards.
+    /// even if the exam is shortened afterwards. A sitting does nothing for work that arrived before it began.
     pub(crate) fn end_of_exam(&self, candidate: &Candidate) -> Option<Timestamp> {
-        let due = candidate.receipt?.due;
+        let Receipt { due, received, .. } = candidate.receipt?;
+        let begun = self.sittings.iter().filter(|(opens, _)| *opens <= received);
+        let end = if self.sittings.is_empty() { self.exam_end } else { begun.map(|(_, end)| *end).max() };
         // The class keeps the times of an exam whose lab has become a practice lab.
-        if due.is_some() || candidate.is_exam { due.max(self.exam_end) } else { None }
+        if due.is_some() || candidate.is_exam { due.max(end).or(self.exam_end) } else { None }
     }
 
     /// Whether a version has arrived after the end of the exam, and after any extension.

@@ -23,6 +23,14 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The time for a whole response, or for the start of a stream.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
+/// The time after which the server ends a watch. One that stays open for longer has lost its connection.
+const WATCH_TIME: Duration = Duration::from_secs(15);
+pub(crate) const WATCH_TIME_MAX: Duration = Duration::from_secs(25);
+
+/// How often and how long a request waits if the server asks for that. client-go also tries ten times.
+const RETRIES_MAX: usize = 10;
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(10);
+
 /// The User-Agent of labkit's own requests, which the server also takes for their field manager.
 pub(crate) const FIELD_MANAGER: &str = "labkit";
 
@@ -64,8 +72,18 @@ impl ApiServer {
         client.map(ApiServer).map_err(|error| ClusterError::Kubeconfig(error.to_string()))
     }
 
-    /// Sends a request whose URI has only a path and a query. Any status but 401 is a response.
+    /// Sends a request whose URI has only a path and a query, and repeats it if the server asks for that. Any status but 401
+    /// is a response.
     pub async fn send(&self, request: Request) -> Result<Response, ClusterError> {
+        for _ in 0..RETRIES_MAX {
+            let response = self.send_once(request.clone()).await?;
+            let Some(delay) = retry_delay(&response) else { return Ok(response) };
+            tokio::time::sleep(delay.min(RETRY_DELAY_MAX)).await;
+        }
+        self.send_once(request).await
+    }
+
+    async fn send_once(&self, request: Request) -> Result<Response, ClusterError> {
         let answered = tokio::time::timeout(RESPONSE_TIMEOUT, self.exchange(request)).await;
         answered.unwrap_or_else(|_| Err(ClusterError::Unreachable("context deadline exceeded".to_owned())))
     }
@@ -101,12 +119,10 @@ impl ApiServer {
     /// Sends a request that has to succeed, and returns the body of its response.
     pub async fn call(&self, request: Request) -> Result<Bytes, ClusterError> {
         let response = self.send(request).await?;
-        let bytes = body_of(&response);
         if response.status().is_success() {
-            return Ok(bytes);
+            return Ok(body_of(&response));
         }
-        let plain = || Status::failure(response.status().as_u16(), "", String::from_utf8_lossy(&bytes));
-        Err(ClusterError::Refused(Box::new(serde_json::from_slice(&bytes).unwrap_or_else(|_| plain()))))
+        Err(ClusterError::Refused(Box::new(status_of(&response))))
     }
 
     pub async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClusterError> {
@@ -152,7 +168,10 @@ impl ApiServer {
         collection: &str,
         version: &str,
     ) -> Result<BoxStream<'static, WatchEvent<Value>>, ClusterError> {
-        let request = request(Method::GET, &format!("{collection}?watch=true&resourceVersion={version}"));
+        let seconds = WATCH_TIME.as_secs();
+        let query =
+            format!("watch=true&resourceVersion={version}&allowWatchBookmarks=true&timeoutSeconds={seconds}");
+        let request = request(Method::GET, &format!("{collection}?{query}"));
         let events = self
             .0
             .request_events(request.map(|_| Vec::new()))
@@ -210,6 +229,24 @@ pub(crate) fn body_of(response: &Response) -> Bytes {
         Body::Full(bytes) => bytes.clone(),
         _ => Bytes::new(),
     }
+}
+
+/// Returns the `Status` of a response that is no success.
+pub(crate) fn status_of(response: &Response) -> Status {
+    let bytes = body_of(response);
+    let plain = |_| Status::failure(response.status().as_u16(), "", String::from_utf8_lossy(&bytes));
+    serde_json::from_slice(&bytes).unwrap_or_else(plain)
+}
+
+/// Whether the server has failed, or is still too busy, as opposed to refusing the request.
+pub(crate) fn has_failed(response: &Response) -> bool {
+    response.status().is_server_error() || retry_delay(response).is_some()
+}
+
+fn retry_delay(response: &Response) -> Option<Duration> {
+    let seconds = response.headers().get(header::RETRY_AFTER)?.to_str().ok()?.parse().ok()?;
+    let may_pass = response.status() == StatusCode::TOO_MANY_REQUESTS || response.status().is_server_error();
+    may_pass.then(|| Duration::from_secs(seconds))
 }
 
 pub(crate) fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ClusterError> {

@@ -41,7 +41,7 @@ pub fn claim(context: &str, probe_image: &str) -> Result<ClusterReport, ClusterE
         unless_existing(api.create(RECORDS, &record).await)?;
         api.patch(&format!("{RECORDS}/{NAME}"), MERGE_PATCH, &json!({"data": {PROBE_IMAGE: probe_image}}))
             .await?;
-        Ok(ClusterReport { context: context.to_owned(), version })
+        Ok(ClusterReport::new(context, version))
     })
 }
 
@@ -50,7 +50,7 @@ pub fn verify_claim(context: &str) -> Result<ClusterReport, ClusterError> {
     labkit_sim::run(Pace::Wall, 1, async |_| {
         let api = ApiServer::of_context(context).await?;
         Claim::read(&api).await?;
-        Ok(ClusterReport { context: context.to_owned(), version: api.version().await? })
+        Ok(ClusterReport::new(context, api.version().await?))
     })
 }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use http::{Method, header};
 use k8s_openapi::api::core::v1::Pod;
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Status, UserInfo};
@@ -25,13 +26,13 @@ use labkit_text::{Text, text};
 use serde_json::Value;
 use tokio::time::Instant;
 
-use crate::api::ApiServer;
+use crate::api::{ApiServer, has_failed, status_of};
 use crate::claim::Claim;
 use crate::cleanup::clean;
 use crate::containers::{Containers, has_running_container};
 use crate::error::ClusterError;
 use crate::guard::{BuiltImage, Guard, response_of};
-use crate::health::{Workloads, problem_of_nodes};
+use crate::health::{Workloads, free_room, problem_of_nodes};
 use crate::mirror::Mirror;
 use crate::outage::Outage;
 use crate::ownership::{Ownership, is_within_reach};
@@ -135,7 +136,7 @@ impl RealCluster {
         notify: &(dyn Fn(Notice) + Sync),
     ) -> Result<Arc<RealCluster>, ClusterError> {
         let Claim { probe_image } = Claim::read(&api).await?;
-        let report = ClusterReport { context: context.to_owned(), version: api.version().await? };
+        let report = ClusterReport::new(context, api.version().await?);
         let reservation = reserve(&api, world, &purpose, notify).await?;
         let component = world.component("apiServer/0");
         let outage = Outage::default();
@@ -198,7 +199,10 @@ impl RealCluster {
 
     /// Fails if the cluster can be the cause of a failed check. `nodes` are those that the lab has in the simulation.
     pub fn require_health(&self, nodes: &NodesSpec) -> Result<(), ClusterError> {
-        match problem_of_nodes(&self.guard.mirror).or_else(|| self.workloads().problem_of_cluster(nodes)) {
+        let mirror = &self.guard.mirror;
+        match problem_of_nodes(mirror)
+            .or_else(|| self.workloads().problem_of_cluster(nodes, &free_room(mirror)))
+        {
             Some(problem) => Err(ClusterError::Unhealthy(problem)),
             None => Ok(()),
         }
@@ -224,7 +228,7 @@ impl RealCluster {
         objects.iter().map(ToString::to_string).collect()
     }
 
-    fn workloads(&self) -> Workloads {
+    pub(crate) fn workloads(&self) -> Workloads {
         let objects = self.guard.ownership.objects();
         let of_kind = |plural| objects.iter().filter(move |object| object.kind.is("", plural));
         Workloads {
@@ -361,6 +365,10 @@ impl LabCluster for RealCluster {
         self.restarts.is_recent(uid, Instant::now())
     }
 
+    fn count_restarts_within(&self, time: Option<Duration>) {
+        self.restarts.count_since(time.and_then(|time| Instant::now().checked_sub(time)));
+    }
+
     fn find_containers(
         &self,
         namespace: &str,
@@ -416,10 +424,17 @@ fn container_of(host: &PreviewHost) -> PodContainer {
 impl Route {
     async fn answer(&self, request: Request) -> Response {
         let of_client = request.extensions().get::<UserInfo>().filter(|user| user.name != OWN_USER).cloned();
+        let is_write = request.method() != Method::GET && !request.headers().contains_key(header::UPGRADE);
         let answered = match self.actor {
             Some(actor) => self.guard.send(actor, of_client.as_ref().or(self.user.as_ref()), request).await,
             None => self.guard.api.send(request).await,
         };
+        // A read can fail because of the work, such as that of a pod's log, and checks repeat theirs anyway.
+        if let Some(response) = answered.as_ref().ok().filter(|response| is_write && has_failed(response)) {
+            let status = status_of(response);
+            self.outage
+                .report(ClusterError::Unhealthy(text!("its API server has failed a request: {status}")));
+        }
         answered.unwrap_or_else(|error| {
             self.outage.report(error);
             response_of(&Status::failure(503, "ServiceUnavailable", "the cluster does not answer"))

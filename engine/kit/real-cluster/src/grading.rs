@@ -10,7 +10,7 @@ use labkit_api::duration::format_duration;
 use labkit_course::{LabFolder, Submission};
 use labkit_replay::report::empty;
 use labkit_replay::{GradeOptions, Grading};
-use labkit_reports::report::Report;
+use labkit_reports::report::{ClusterReport, Report};
 use labkit_run::cluster::LabCluster;
 use labkit_sim::{Pace, World};
 use labkit_text::{Text, text};
@@ -70,6 +70,7 @@ impl RealGrading<'_> {
             opened = RealCluster::open(&world, self.context, purpose, self.notify) => opened?,
         };
         let graded = self.grade(&cluster).await;
+        let failed_pulls = cluster.workloads().failed_pulls();
         let closed = cluster.close().await;
         let arrivals = cluster.arrivals_in_default();
         if !arrivals.is_empty() {
@@ -78,7 +79,7 @@ impl RealGrading<'_> {
         let mut report = graded?;
         // The grade stands. The next run tries again, and does not begin on a cluster that is not clean.
         report.warnings.extend(closed.err().map(|error| error.message(self.context)));
-        report.cluster = Some(cluster.report().clone());
+        report.cluster = Some(ClusterReport { failed_pulls, ..cluster.report().clone() });
         Ok(report)
     }
 

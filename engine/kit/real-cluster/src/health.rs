@@ -1,8 +1,9 @@
-//! Finds the failures of a cluster that can cost a student points: a lost or a full node, and a registry that does not serve.
+//! Finds the failures of a cluster that the lab's solution may not meet, because it needs less room or other images, or runs on
+//! another node. They are told by the state of objects, and never by the words of a message.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use k8s_openapi::api::core::v1::{Event, Node, Pod};
+use k8s_openapi::api::core::v1::{ContainerStatus, Event, Node, Pod};
 use labkit_api::{Quantity, pod_amounts};
 use labkit_cluster::spec::NodesSpec;
 use labkit_text::{Text, text};
@@ -11,9 +12,8 @@ use serde_json::json;
 use crate::kinds::folder_of;
 use crate::mirror::Mirror;
 
-/// What container runtimes say if a registry has no such image for them. Any other failure of a pull
-/// counts as the cluster's.
-const MISSING_IMAGE: [&str; 5] = ["not found", "manifest unknown", "denied", "unauthorized", "403 forbidden"];
+/// Thousandths of each resource, by its name.
+type Amounts = BTreeMap<String, i128>;
 
 /// The pods and the Events of a run.
 pub(crate) struct Workloads {
@@ -39,11 +39,63 @@ pub(crate) fn problem_of_nodes(mirror: &Mirror) -> Option<Text> {
     mirror.with_prefix(&folder_of("", "nodes")).iter().filter_map(|node| node.decode()).find_map(problem)
 }
 
+/// Returns what each node has left of its resources.
+pub(crate) fn free_room(mirror: &Mirror) -> Vec<Amounts> {
+    let mut by_node = BTreeMap::new();
+    for node in mirror.with_prefix(&folder_of("", "nodes")).iter().filter_map(|node| node.decode::<Node>()) {
+        let allocatable = node.status.and_then(|status| status.allocatable).unwrap_or_default();
+        let room = allocatable.into_iter().map(|(resource, amount)| (resource, milli(&amount.0)));
+        by_node.insert(node.metadata.name.unwrap_or_default(), Amounts::from_iter(room));
+    }
+    for pod in mirror.with_prefix(&folder_of("", "pods")).iter().filter_map(|pod| pod.decode::<Pod>()) {
+        let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());
+        let room = node_of(&pod).filter(|_| !matches!(phase, Some("Succeeded" | "Failed")));
+        if let Some(room) = room.and_then(|node| by_node.get_mut(node)) {
+            for (resource, amount) in requests_of(&pod) {
+                room.entry(resource).and_modify(|free| *free -= amount);
+            }
+        }
+    }
+    by_node.into_values().collect()
+}
+
+fn node_of(pod: &Pod) -> Option<&String> {
+    pod.spec.as_ref()?.node_name.as_ref()
+}
+
+/// The requests of a pod, and its place among those that a node can have.
+fn requests_of(pod: &Pod) -> Amounts {
+    let requests = pod_amounts::of_pod(&json!(pod.spec), "requests").into_iter();
+    requests
+        .map(|(resource, amount)| (resource, amount.milli()))
+        .chain([("pods".to_owned(), milli("1"))])
+        .collect()
+}
+
+fn milli(amount: &str) -> i128 {
+    Quantity::parse(amount).map_or(0, |amount| amount.milli())
+}
+
 impl Workloads {
     /// Describes a failure of the run's pods for which the cluster is to blame. `nodes` are those that the lab has in
     /// the simulation.
-    pub fn problem_of_cluster(&self, nodes: &NodesSpec) -> Option<Text> {
-        self.failed_pull().or_else(|| self.lack_of_room(nodes)).or_else(|| self.failed_sandbox())
+    pub fn problem_of_cluster(&self, nodes: &NodesSpec, free_room: &[Amounts]) -> Option<Text> {
+        let unfinished_pull = self.current_pull().map(|message| text!("this has not ended: {message}"));
+        unfinished_pull.or_else(|| self.lack_of_room(nodes, free_room)).or_else(|| self.failed_sandbox())
+    }
+
+    /// Returns what the nodes say about the images that they cannot pull. Only a person can tell a wrong name from a registry
+    /// that has failed.
+    pub fn failed_pulls(&self) -> BTreeSet<String> {
+        let of_pods = self.pods.iter().filter_map(|pod| pod.status.as_ref());
+        let containers = of_pods
+            .flat_map(|status| status.init_container_statuses.iter().chain(&status.container_statuses));
+        let failure = |container: &ContainerStatus| {
+            let waiting = container.state.as_ref()?.waiting.as_ref()?;
+            let has_failed = matches!(waiting.reason.as_deref()?, "ErrImagePull" | "ImagePullBackOff");
+            has_failed.then(|| waiting.message.clone().unwrap_or_else(|| container.image.clone()))
+        };
+        containers.flatten().filter_map(failure).collect()
     }
 
     /// Returns the message about an image that a node is downloading.
@@ -59,41 +111,23 @@ impl Workloads {
         pulls.find(|pull| self.pod_of(pull).is_some() && !is_over(pull))?.message.as_deref()
     }
 
-    /// Describes an image that exists, but whose download has failed or not ended.
-    fn failed_pull(&self) -> Option<Text> {
-        let failures = self.events.iter().filter(|event| has_reason(event, "Failed"));
-        let mut messages = failures.filter_map(|event| event.message.as_deref());
-        let failure = messages.find(|message| {
-            let lowercase = message.to_lowercase();
-            message.starts_with("Failed to pull image")
-                && !MISSING_IMAGE.iter().any(|words| lowercase.contains(words))
-        });
-        let unfinished = || self.current_pull().map(|message| text!("this has not ended: {message}"));
-        failure.map(Text::plain).or_else(unfinished)
-    }
-
     /// Describes a pod that fits no node. Pods that would not fit on the lab's own nodes either are the student's
     /// mistake.
-    fn lack_of_room(&self, nodes: &NodesSpec) -> Option<Text> {
-        let lacks_room = |pod: &Pod| {
-            let conditions = pod.status.as_ref()?.conditions.as_ref()?;
-            let message =
-                conditions.iter().find(|condition| condition.type_ == "PodScheduled")?.message.as_ref()?;
-            let is_full = message.contains("Insufficient") || message.contains("Too many pods");
-            is_full.then(|| {
-                text!(
-                    "the pod {name} has no room: {message}",
-                    name = pod.metadata.name.as_deref().unwrap_or_default()
-                )
-            })
+    fn lack_of_room(&self, nodes: &NodesSpec, free_room: &[Amounts]) -> Option<Text> {
+        let fits = |pod: &Pod, room: &Amounts| {
+            requests_of(pod)
+                .iter()
+                .all(|(resource, amount)| room.get(resource).is_none_or(|free| amount <= free))
         };
-        let shortage = self.pods.iter().find_map(lacks_room)?;
-        self.would_fit(nodes).then_some(shortage)
+        let mut waiting = self.pods.iter().filter(|pod| node_of(pod).is_none());
+        let name =
+            waiting.find(|pod| !free_room.iter().any(|room| fits(pod, room)))?.metadata.name.as_deref();
+        self.would_fit(nodes)
+            .then(|| text!("no node has room for the pod {name}", name = name.unwrap_or_default()))
     }
 
     /// Whether the requests of all pods fit the simulated nodes, both one by one and in total.
     fn would_fit(&self, nodes: &NodesSpec) -> bool {
-        let milli = |amount: &str| Quantity::parse(amount).map_or(0, |amount| amount.milli());
         let capacity = BTreeMap::from([("cpu", milli(&nodes.cpu)), ("memory", milli(&nodes.memory))]);
         let mut totals: BTreeMap<String, i128> = BTreeMap::new();
         for pod in &self.pods {
@@ -141,34 +175,20 @@ mod tests {
             serde_json::from_value(event).unwrap()
         };
         let workloads = Workloads { pods: vec![pod], events: events.iter().map(event).collect() };
-        assert_eq!(workloads.problem_of_cluster(&NodesSpec::default()).is_some(), is_of_cluster);
+        let free_room = [Amounts::from([("cpu".to_owned(), 400)])];
+        assert_eq!(workloads.problem_of_cluster(&NodesSpec::default(), &free_room).is_some(), is_of_cluster);
     }
 
     #[test]
-    fn only_a_missing_image_is_the_students_mistake() {
-        let failed =
-            |why: &str| format!("Failed to pull image \"nginx:1\": failed to resolve reference: {why}");
-        check(json!({}), &[("Failed", &failed("429 Too Many Requests"))], true);
-        check(json!({}), &[("Failed", &failed("dial tcp 10.0.0.1:5000: i/o timeout"))], true);
-        check(
-            json!({}),
-            &[("Pulling", ""), ("Failed", &failed("docker.io/library/nginx:1: not found"))],
-            false,
-        );
-        check(json!({}), &[("Failed", &failed("dial tcp: lookup registry.example: no such host"))], true);
+    fn a_download_that_has_not_ended_is_the_clusters_failure() {
         check(json!({}), &[("Pulling", "Pulling image \"nginx\"")], true);
         check(json!({}), &[("Pulling", ""), ("Pulled", "")], false);
     }
 
     #[test]
     fn a_node_is_full_only_for_a_pod_that_fits_on_the_nodes_of_the_lab() {
-        let waiting = |cpu: &str| {
-            let message = "0/2 nodes are available: 2 Insufficient cpu.";
-            json!({
-                "spec": {"containers": [{"name": "web", "resources": {"requests": {"cpu": cpu}}}]},
-                "status": {"conditions": [{"type": "PodScheduled", "status": "False", "message": message}]},
-            })
-        };
+        let waiting = |cpu: &str| json!({"spec": {"containers": [{"name": "web", "resources": {"requests": {"cpu": cpu}}}]}});
+        check(waiting("300m"), &[], false);
         check(waiting("500m"), &[], true);
         check(waiting("500"), &[], false);
     }

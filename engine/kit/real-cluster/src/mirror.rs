@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt;
-use futures::future::try_join_all;
+use futures::future::{join_all, try_join_all};
 use http::StatusCode;
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ListMeta, ObjectMeta};
@@ -16,12 +16,14 @@ use labkit_cluster::image::is_routine_key;
 use labkit_kinds::stored::StoredKind;
 use labkit_run::cluster::{Author, Through, WriteObserver};
 use labkit_sim::{Component, watch};
+use labkit_text::text;
 use parking_lot::Mutex;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use tokio::time::Instant;
 
-use crate::api::ApiServer;
+use crate::api::{ApiServer, WATCH_TIME_MAX};
 use crate::authors::Components;
 use crate::error::ClusterError;
 use crate::kinds::{Kind, discover, key_in};
@@ -205,11 +207,13 @@ impl Mirror {
             }
         }
         let start = async |kind: Arc<Kind>| {
-            let version = self.list(&kind).await?;
+            // The next call tries again.
+            let forget = |_: &ClusterError| drop(self.state.lock().kinds.remove(&kind.folder));
+            let version = self.list(&kind).await.inspect_err(forget)?;
             self.component.spawn(self.clone().follow(kind, version));
             Ok(())
         };
-        try_join_all(added.into_iter().map(start)).await.map(drop)
+        join_all(added.into_iter().map(start)).await.into_iter().collect()
     }
 
     /// Looks for new kinds whenever a CustomResourceDefinition changes. It never returns.
@@ -233,33 +237,57 @@ impl Mirror {
         }
     }
 
-    /// Watches a kind, and lists it again whenever the watch has ended. Ends when the kind is no longer served.
+    /// Watches a kind, and lists it again whenever a watch has failed. Ends when the kind is no longer served.
     async fn follow(self: Arc<Self>, kind: Arc<Kind>, mut version: Option<String>) {
         while let Some(start) = &version {
-            self.apply_events(&kind, start).await;
+            let began = Instant::now();
+            let watched = tokio::time::timeout(WATCH_TIME_MAX, self.apply_events(&kind, start)).await;
+            if let Ok(Some(last)) = &watched
+                && began.elapsed() > RETRY_DELAY
+            {
+                version = Some(last.clone());
+                continue;
+            }
             tokio::time::sleep(RETRY_DELAY).await;
+            let known = self.versions_of(&kind);
             match self.list(&kind).await {
                 Ok(listed) => version = listed,
                 Err(error) => self.outage.report(error),
+            }
+            if watched.is_err() && !is_routine_key(kind.folder.as_bytes()) && self.versions_of(&kind) != known
+            {
+                self.outage
+                    .report(ClusterError::Unhealthy(text!("a watch has stopped delivering its changes")));
             }
         }
         self.state.lock().kinds.remove(&kind.folder);
     }
 
-    /// Applies the changes of a kind after a version, until the watch ends.
-    async fn apply_events(&self, kind: &Arc<Kind>, version: &str) {
-        // A watch that fails is not reported. The list that follows it shows whether the cluster is down.
-        let Ok(mut events) = self.api.watch(&kind.collection(), version).await else { return };
+    fn versions_of(&self, kind: &Kind) -> Vec<i64> {
+        self.with_prefix(&kind.folder).iter().map(|object| object.stored.mod_revision).collect()
+    }
+
+    /// Applies the changes of a kind after a version, until the watch ends. Returns the version to go on from, unless the watch
+    /// has failed. That is not reported, because the list that follows shows whether the cluster is down.
+    async fn apply_events(&self, kind: &Arc<Kind>, version: &str) -> Option<String> {
+        let mut events = self.api.watch(&kind.collection(), version).await.ok()?;
+        let version_of = |object: &Value| object["metadata"]["resourceVersion"].as_str().map(str::to_owned);
+        let mut last = version.to_owned();
         while let Some(event) = events.next().await {
             match event {
                 WatchEvent::Added(object) | WatchEvent::Modified(object) => {
+                    last = version_of(&object)?;
                     self.put(kind, object);
                 }
-                WatchEvent::Deleted(object) => self.remove_version(kind, &object),
-                WatchEvent::Bookmark(_) => {}
-                WatchEvent::Error(_) => return,
+                WatchEvent::Deleted(object) => {
+                    self.remove_version(kind, &object);
+                    last = version_of(&object)?;
+                }
+                WatchEvent::Bookmark(bookmark) => last = bookmark.metadata.resource_version,
+                WatchEvent::Error(_) => return None,
             }
         }
+        Some(last)
     }
 
     /// Replaces the objects of a kind with those on the server. Returns the version of the list, or `None` if the kind

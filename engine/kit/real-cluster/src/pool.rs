@@ -1,7 +1,8 @@
 //! Builds and grades the submissions for one lab on several clusters. Each submission takes the first that is free.
 //!
-//! The lab's solution shows whose fault a failure is. If a command builds the solution, but not a submission, it is the
-//! student's. If a cluster fails with the solution as well, the pool stops using it.
+//! The lab's solution is the control that shows whose fault a failure is. If a command builds the solution, but not a
+//! submission, it is the student's. A loss of points stands only if the solution, or other work, has earned full marks on the
+//! same cluster before it and after it. If a cluster fails with the solution, the pool stops using it.
 
 use std::io;
 use std::path::Path;
@@ -70,6 +71,8 @@ pub enum NoGrade {
     },
     /// The submission's build has failed, and the lab has no solution to try the command with.
     NotBuilt(BuildError),
+    /// The submission has lost points, and the lab has no solution that runs on a real cluster.
+    NoControl,
     Interrupted,
 }
 
@@ -97,6 +100,9 @@ impl From<BuiltImage> for BuildOutcome {
 /// Whether a cluster can take a job.
 #[derive(Debug, Clone)]
 enum State {
+    /// Nothing has run on it yet.
+    Untried,
+    /// Its last run has earned full marks.
     Free,
     Busy,
     Failed(NoGrade),
@@ -106,6 +112,7 @@ enum State {
 struct Turn<'a> {
     pool: &'a ClusterPool,
     index: usize,
+    is_first: bool,
     next_state: State,
 }
 
@@ -115,7 +122,7 @@ impl ClusterOptions {
         if image_of(lab).is_some() { self.build.as_ref() } else { None }
     }
 
-    /// Warns if the lab's students build an image, and there is no command for that.
+    /// Says so if the lab's students build an image, and there is no command for that.
     pub fn missing_build(&self, lab: &LabFolder) -> Option<Text> {
         if self.build.is_some() {
             return None;
@@ -151,6 +158,9 @@ impl NoGrade {
                 "the lab has no solution that would show whether the command of --build works, and {why}",
                 why = error.message()
             ),
+            NoGrade::NoControl => text!(
+                "the submission has lost points, and the lab has no solution that would show whether the cluster works; add one"
+            ),
             NoGrade::Interrupted => text!("interrupted"),
         }
     }
@@ -165,7 +175,7 @@ impl NoGrade {
 
     pub fn outcome(&self) -> Outcome {
         match self {
-            NoGrade::Cluster { .. } | NoGrade::Interrupted => Outcome::NoCluster,
+            NoGrade::Cluster { .. } | NoGrade::NoControl | NoGrade::Interrupted => Outcome::NoCluster,
             NoGrade::SolutionNotBuilt { .. } | NoGrade::NotBuilt(_) => Outcome::NoBuild,
         }
     }
@@ -186,7 +196,7 @@ impl ClusterPool {
             lab: lab.clone(),
             contexts: options.contexts.clone(),
             build,
-            states: Mutex::new(vec![State::Free; options.contexts.len()]),
+            states: Mutex::new(vec![State::Untried; options.contexts.len()]),
             changed: Condvar::new(),
         })
     }
@@ -207,39 +217,48 @@ impl ClusterPool {
         loop {
             let mut turn = self.take_turn()?;
             let context = &self.contexts[turn.index];
-            let failure = match self.grade_on(context, job) {
-                Err(failure @ (NoGrade::Cluster { .. } | NoGrade::SolutionNotBuilt { .. })) => failure,
-                graded => return graded,
-            };
-            (job.notify)(failure.message());
-            match self.try_solution(context, job) {
-                Ok(()) => attempts += 1,
-                Err(NoGrade::Interrupted) => return Err(NoGrade::Interrupted),
-                Err(lasting) => {
-                    (job.notify)(text!(
-                        "the lab's solution cannot be graded on the cluster {context} either, so labkit stops using it"
-                    ));
-                    turn.next_state = State::Failed(lasting);
-                }
+            // The lab's own submissions are compared with the simulation, whatever they earn.
+            let needs_control = !job.options.trusted;
+            if turn.is_first && needs_control && self.has_control() && !self.passes_control(&mut turn, job)? {
+                continue;
             }
+            let failure = match self.grade_on(context, job) {
+                Ok(report) if report.points == report.points_max || !needs_control => return Ok(report),
+                Ok(_) if !self.has_control() => return Err(NoGrade::NoControl),
+                Ok(report) => match self.run_control(context, job) {
+                    Ok(()) => return Ok(report),
+                    Err(failure) => failure,
+                },
+                Err(failure) => failure,
+            };
+            if !matches!(failure, NoGrade::Cluster { .. } | NoGrade::SolutionNotBuilt { .. }) {
+                return Err(failure);
+            }
+            (job.notify)(failure.message());
+            attempts += u32::from(self.passes_control(&mut turn, job)?);
             if attempts == ATTEMPTS_MAX {
                 return Err(failure);
             }
         }
     }
 
-    /// Grades on the first cluster, without a second attempt.
+    /// Grades on the first cluster, without a second attempt. The control runs only after a loss, and only if the lab has one.
     pub fn grade_once(&self, job: PoolJob<'_>) -> Result<Report, NoGrade> {
-        self.grade_on(&self.contexts[0], job)
+        let report = self.grade_on(&self.contexts[0], job)?;
+        if report.points < report.points_max && !job.options.trusted && self.has_control() {
+            self.run_control(&self.contexts[0], job)?;
+        }
+        Ok(report)
     }
 
     /// Waits for a free cluster. Fails if all clusters have failed.
     fn take_turn(&self) -> Result<Turn<'_>, NoGrade> {
         let mut states = self.states.lock();
         loop {
-            if let Some(index) = states.iter().position(|state| matches!(state, State::Free)) {
-                states[index] = State::Busy;
-                return Ok(Turn { pool: self, index, next_state: State::Free });
+            if let Some(index) = states.iter().position(|state| matches!(state, State::Untried | State::Free))
+            {
+                let is_first = matches!(std::mem::replace(&mut states[index], State::Busy), State::Untried);
+                return Ok(Turn { pool: self, index, is_first, next_state: State::Free });
             }
             if let State::Failed(failure) = &states[0]
                 && states.iter().all(|state| matches!(state, State::Failed(_)))
@@ -250,26 +269,52 @@ impl ClusterPool {
         }
     }
 
-    /// Grades the lab's solution to see whether a cluster works. Only failures of the cluster or the build count, not
-    /// points.
-    fn try_solution(&self, context: &str, job: PoolJob<'_>) -> Result<(), NoGrade> {
+    /// Whether the lab has a solution that can earn full marks on these clusters.
+    fn has_control(&self) -> bool {
+        let solution = &self.lab.solution;
+        let has_image =
+            image_of(&self.lab).is_none() || self.build.as_ref().and_then(Build::solution).is_some();
+        has_image && *solution != Submission::new(self.lab.name()) && require_portable_steps(solution).is_ok()
+    }
+
+    /// Runs the control until it passes. If it does not, the cluster is given up.
+    fn passes_control(&self, turn: &mut Turn<'_>, job: PoolJob<'_>) -> Result<bool, NoGrade> {
+        let context = &self.contexts[turn.index];
+        let mut failure = NoGrade::Interrupted;
+        for pause in PAUSES {
+            wait_until(pause, || job.interrupted.load(Ordering::Relaxed));
+            failure = match self.run_control(context, job) {
+                Ok(()) => return Ok(true),
+                Err(NoGrade::Interrupted) => return Err(NoGrade::Interrupted),
+                Err(failure) => failure,
+            };
+        }
+        (job.notify)(text!("labkit stops using the cluster {context}: {why}", why = failure.message()));
+        turn.next_state = State::Failed(failure);
+        Ok(false)
+    }
+
+    /// Grades the lab's solution. Without one, an empty submission shows at least whether the cluster answers.
+    fn run_control(&self, context: &str, job: PoolJob<'_>) -> Result<(), NoGrade> {
         let nothing = Submission::new(self.lab.name());
-        let is_portable = require_portable_steps(&self.lab.solution).is_ok();
-        let solution = PoolJob {
-            submission: if is_portable { &self.lab.solution } else { &nothing },
+        let control = PoolJob {
+            submission: if self.has_control() { &self.lab.solution } else { &nothing },
             options: &for_verdicts("solution", 1),
             program: self.build.as_ref().and_then(Build::solution),
             ..job
         };
-        let mut tried = Ok(());
-        for pause in PAUSES {
-            wait_until(pause, || job.interrupted.load(Ordering::Relaxed));
-            tried = self.grade_on(context, solution).map(drop);
-            if tried.is_ok() {
-                break;
-            }
-        }
-        tried
+        let report = self.grade_on(context, control)?;
+        let Some((task, check)) =
+            report.checks().find(|(_, check)| self.has_control() && !check.verdict.is_good())
+        else {
+            return Ok(());
+        };
+        let problem = text!(
+            "the lab's own solution fails the check {id} there: {actual}",
+            id = check.qualified_id(task),
+            actual = check.actual_text()
+        );
+        Err(NoGrade::Cluster { context: context.to_owned(), error: ClusterError::Unhealthy(problem) })
     }
 
     fn grade_on(&self, context: &str, job: PoolJob<'_>) -> Result<Report, NoGrade> {

@@ -14,9 +14,13 @@ const RECENT_TIME: Duration = Duration::from_secs(5);
 
 const PODS: &[u8] = b"/registry/pods/";
 
-/// The time of each pod's last restart, by the pod's uid. It is measured here, because a node's clock can differ.
 #[derive(Default)]
-pub(crate) struct Restarts(Mutex<BTreeMap<String, Instant>>);
+pub(crate) struct Restarts {
+    /// The time of each pod's last restart, by the pod's uid. It is measured here, because a node's clock can differ.
+    latest: Mutex<BTreeMap<String, Instant>>,
+    /// While it is set, all restarts from this time on are recent.
+    counted_since: Mutex<Option<Instant>>,
+}
 
 impl Restarts {
     pub fn observe(&self, write: &KeyWrite, now: Instant) {
@@ -25,12 +29,19 @@ impl Restarts {
         if restart_count(&after) > restart_count(&before)
             && let Some(uid) = after.metadata.uid
         {
-            self.0.lock().insert(uid, now);
+            self.latest.lock().insert(uid, now);
         }
     }
 
     pub fn is_recent(&self, uid: &str, now: Instant) -> bool {
-        self.0.lock().get(uid).is_some_and(|time| now - *time < RECENT_TIME)
+        let since = *self.counted_since.lock();
+        let is_recent =
+            |time: &Instant| now - *time < RECENT_TIME || since.is_some_and(|since| since <= *time);
+        self.latest.lock().get(uid).is_some_and(is_recent)
+    }
+
+    pub fn count_since(&self, time: Option<Instant>) {
+        *self.counted_since.lock() = time;
     }
 }
 
@@ -83,5 +94,7 @@ mod tests {
         assert!(restarts.is_recent("one", now + Duration::from_secs(4)));
         assert!(!restarts.is_recent("another", now));
         assert!(!restarts.is_recent("one", now + RECENT_TIME));
+        restarts.count_since(Some(now));
+        assert!(restarts.is_recent("one", now + 10 * RECENT_TIME));
     }
 }

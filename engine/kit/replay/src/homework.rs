@@ -45,6 +45,8 @@ pub(crate) fn add_refusals(report: &mut Report, script: &Script) {
             continue;
         };
         subject.facts.push(Fact::new(text!("refused manifest"), Datum::plain(refusal.file)));
+        let verdict = Fact::new(text!("manifest"), Datum::Words(text!("refused")));
+        subject.facts.push(verdict.evidently_wanting(Datum::Words(text!("applied"))));
         let error = &refusal.error;
         finding.cause = Some(text!("the cluster has refused {error}"));
         // The cause repeats the error of the step.

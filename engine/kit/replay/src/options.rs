@@ -18,6 +18,8 @@ pub struct GradeOptions {
     pub live_seeds_only: bool,
     /// The report has no timeline, which takes a part of the time.
     pub skips_timeline: bool,
+    /// Work of an earlier edition is refused what the current one refuses.
+    pub has_all_refusals: bool,
 }
 
 /// Options for one of the course's own submissions. Only the lab's author sees the report.

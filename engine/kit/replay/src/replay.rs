@@ -74,9 +74,13 @@ impl Script {
     /// Boots the lab's cluster as it was for this work.
     pub(crate) async fn boot(&self, world: &World) -> Result<Arc<Run>, BootError> {
         let played = self.submission.played.as_ref();
+        let mut edition = self.submission.edition();
+        if self.options.has_all_refusals {
+            edition = edition.with_all_refusals();
+        }
         match played {
-            Some(played) => world.reproduce(played.edition, played.winners.clone()),
-            None if !self.options.trusted => world.reproduce(self.submission.edition(), BTreeMap::new()),
+            Some(played) => world.reproduce(edition, played.winners.clone()),
+            None if !self.options.trusted => world.reproduce(edition, BTreeMap::new()),
             // A lab's own submissions follow the lab into every edition, and keep only their timing.
             None if self.submission.has_timed_steps() => world.skip_latencies(),
             None => {}

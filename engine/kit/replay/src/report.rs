@@ -17,11 +17,6 @@ pub(crate) fn difference_warnings(lab: &LabFolder, played: &Played, student: Opt
     if !played.lab_version.is_empty() && played.lab_version != lab.version() {
         warnings.push(other_version_warning());
     }
-    if let Some(attempt) = played.exam.map(|exam| exam.attempt).filter(|attempt| *attempt > 1) {
-        warnings.push(text!(
-            "this is attempt {attempt} at the exam: the student started it again after the time was up"
-        ));
-    }
     let (Some(author), Some(student)) = (&played.student, student) else { return warnings };
     if student_seed(name, author) != student_seed(name, student) {
         warnings.push(text!(

@@ -29,7 +29,7 @@ impl ClassReport {
             let row = &mut json["submissions"][index];
             // JavaScript and jq round integers above 2^53.
             row["seedText"] = graded.seed.to_string().into();
-            if graded.outcome.is_pending() {
+            if graded.is_pending() {
                 row["isPending"] = true.into();
             }
         }

@@ -35,7 +35,7 @@ const ID_LENGTH_MIN: usize = 3;
 const NUMBER_LENGTH_MIN: usize = 5;
 
 /// The students of a course, with indexes to find them. A student is referred to by the position in [`Roster::students`].
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Roster {
     /// In a class: the key of the member who has each ID.
     pub member_keys: BTreeMap<String, String>,
@@ -56,7 +56,7 @@ pub struct Roster {
 }
 
 /// A platform's record of one submission.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Receipt {
     /// The index of the student, if the roster has them.
     pub student: Option<usize>,
@@ -274,6 +274,16 @@ impl Roster {
             None if name.parse::<u64>().is_err() => self.receipt(name),
             _ => None,
         }
+    }
+
+    /// Returns this roster with other teams.
+    pub fn with_teams(&self, team_of: impl Fn(&Student) -> String) -> Roster {
+        let mut roster = Roster { by_team: BTreeMap::new(), ..self.clone() };
+        for index in 0..roster.students.len() {
+            roster.students[index].team = team_of(&roster.students[index]);
+            roster.complete(index, Student::default());
+        }
+        roster
     }
 
     /// Returns the members of a team.

@@ -32,7 +32,7 @@ static OWN_COMMENT: LazyLock<Regex> =
 const FIRST_TIME_COLUMN: usize = 4;
 
 /// The grading worksheet of one assignment.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Worksheet {
     pub file_name: String,
     /// `None` if the assignment is graded with a scale.

@@ -14,12 +14,13 @@ use crate::survey;
 /// Archive formats that labkit recognizes but does not read.
 pub const UNSUPPORTED_ARCHIVES: [&str; 8] = [".rar", ".7z", ".tar", ".tgz", ".gz", ".xz", ".alz", ".egg"];
 
-/// Chooses the submission in a list of files, and returns notes about the other candidates.
-pub(crate) fn choose_submission(
+/// Chooses the submission in a list of files, with notes about the other candidates. If nothing tells which folder counts,
+/// it returns that of each folder.
+pub(crate) fn choose_submissions(
     tree: &FileTree,
     files: &[FoundFile],
     lab: &str,
-) -> Result<Option<(FoundFile, Vec<Text>)>, Text> {
+) -> Vec<(FoundFile, Vec<Text>)> {
     let mut found = candidates(tree, files);
     if found.len() > 1 {
         found = most_likely(tree, &found, lab);
@@ -33,24 +34,28 @@ pub(crate) fn choose_submission(
         folders.entry(file.folder()).or_default().push(file);
     }
     let here = folders.remove("").or_else(|| folders.remove(lab));
+    let folders = here.map_or_else(|| folders.into_values().collect(), |here| vec![here]);
+    folders.into_iter().filter_map(|beside| choose_in_folder(tree, beside, &exports, lab)).collect()
+}
+
+fn choose_in_folder(
+    tree: &FileTree,
+    mut beside: Vec<&FoundFile>,
+    exports: &[&FoundFile],
+    lab: &str,
+) -> Option<(FoundFile, Vec<Text>)> {
     let content = |file: &FoundFile| tree.read(&file.at, FILE_BYTES_MAX).ok();
-    let mut beside = match here {
-        Some(here) => here,
-        None if folders.len() <= 1 => folders.into_values().next().unwrap_or_default(),
-        None if found[1..].iter().all(|other| content(other) == content(found[0])) => vec![found[0]],
-        None => return Err(ambiguous(&found)),
-    };
     let export = format!("{lab}.labkit.json");
     beside
         .sort_by_key(|file| match_name(SUBMISSION, file.name()).or_else(|| match_name(&export, file.name())));
-    let Some(chosen) = beside.pop() else { return Ok(None) };
-    let others = beside.into_iter().chain(exports).filter(|other| content(other) != content(chosen));
+    let chosen = beside.pop()?;
+    let others = beside.iter().chain(exports).filter(|other| content(other) != content(chosen));
     let notes = others.map(|other| {
         let chosen = display_path(chosen.name());
         let other = display_path(other.name());
         text!("{chosen} was graded; {other} in the same folder has different content")
     });
-    Ok(Some((chosen.clone(), notes.collect())))
+    Some((chosen.clone(), notes.collect()))
 }
 
 /// Keeps the candidates that are most likely the student's work for the lab.
@@ -65,11 +70,6 @@ fn most_likely<'a>(tree: &FileTree, candidates: &[&'a FoundFile], lab: &str) -> 
     let ranked: Vec<_> = candidates.iter().map(|file| (rank(file), *file)).collect();
     let best = ranked.iter().map(|(rank, _)| *rank).max();
     ranked.into_iter().filter(|(rank, _)| Some(*rank) == best).map(|(_, file)| file).collect()
-}
-
-fn ambiguous(candidates: &[&FoundFile]) -> Text {
-    let names = list_paths(candidates.iter().copied());
-    text!("there are several submissions, and it is unclear which one is for this lab: {names}")
 }
 
 pub(crate) fn not_found(files: &[FoundFile]) -> Text {

@@ -2,14 +2,16 @@
 //! file with the files that grading has read.
 
 use std::collections::BTreeMap;
-use std::io::{Cursor, Write};
+use std::io::{Cursor, Read, Write};
 use std::path::PathBuf;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Serialize};
-use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
+use zip::{ZipArchive, ZipWriter};
+
+use crate::limits::{FILES_MAX, SUBMISSION_BYTES_MAX};
 
 /// The copy of a submission, in the form in which a worker sends it to the grader.
 #[derive(Debug, Serialize, Deserialize)]
@@ -39,6 +41,25 @@ impl Kept {
         let plain = files.iter().map(|(name, file)| (name.trim_start_matches("./"), file.content.as_slice()));
         let paths = files.values().map(|file| file.path.to_string_lossy().into_owned());
         Kept { zip: STANDARD.encode(zipped(plain.collect())), paths: paths.collect() }
+    }
+
+    /// Adds the files of another copy, unless this one has files of their names.
+    pub fn with(self, other: Kept) -> Kept {
+        let (mut files, own) = (other.files(), self.files());
+        files.extend(own);
+        let plain = files.iter().map(|(name, content)| (name.as_str(), content.as_slice()));
+        Kept { zip: STANDARD.encode(zipped(plain.collect())), paths: [self.paths, other.paths].concat() }
+    }
+
+    fn files(&self) -> BTreeMap<String, Vec<u8>> {
+        let Ok(mut archive) = ZipArchive::new(Cursor::new(self.zip())) else { return BTreeMap::new() };
+        let read = |index| {
+            let mut file = archive.by_index(index).ok()?;
+            let mut content = Vec::new();
+            file.by_ref().take(SUBMISSION_BYTES_MAX).read_to_end(&mut content).ok()?;
+            Some((file.name().ok()?.into_owned(), content))
+        };
+        (0..self.paths.len().min(FILES_MAX)).filter_map(read).collect()
     }
 
     pub fn zip(&self) -> Vec<u8> {

@@ -14,3 +14,6 @@ pub(crate) const ARCHIVE_DEPTH_MAX: usize = 2;
 pub(crate) const ARCHIVES_MAX: usize = 8;
 /// Maximum number of files that are read to recognize a submission by its content.
 pub(crate) const FILES_READ_MAX: usize = 20;
+
+/// Maximum number of different submissions in one upload that are graded, so that the instructor can choose.
+pub(crate) const ALTERNATIVES_MAX: usize = 8;

@@ -20,7 +20,7 @@ use crate::located::Located;
 use crate::printable::readable;
 use crate::recognition::is_submission_name;
 use crate::repository::Repository;
-use crate::survey::survey;
+use crate::survey::{outline, survey};
 
 /// Maximum number of notes about the files of one student.
 const NOTES_MAX: usize = 100;
@@ -43,12 +43,28 @@ pub struct FoundHomework {
 impl FoundHomework {
     /// Returns `None` if there is no manifest for the lab, or if there is a `submission.yaml` for it.
     pub fn find(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<FoundHomework> {
-        if !Homework::is_taken_by(&lab.lab)
-            || survey(path, beside).iter().any(|outline| outline.is_work_for(lab.name()))
-        {
+        if !Homework::is_taken_by(&lab.lab) || has_submission_for(path, beside, lab) {
             return None;
         }
-        let mut upload = UploadFiles::of(path, beside);
+        FoundHomework::among(UploadFiles::of(path, beside), lab)
+    }
+
+    /// Returns the manifests of an upload that also has a `submission.yaml` for the lab.
+    pub fn find_beside_submission(
+        path: &Path,
+        beside: &[OsString],
+        lab: &LabFolder,
+    ) -> Option<FoundHomework> {
+        if !Homework::is_taken_by(&lab.lab) || !has_submission_for(path, beside, lab) {
+            return None;
+        }
+        let mut upload = UploadFiles::list(path, beside);
+        upload.manifests.retain(|located| !is_submission_of(located, lab.name()));
+        upload.leave_out_labkit_folders();
+        FoundHomework::among(upload, lab).filter(|found| !found.homework.submission.steps.is_empty())
+    }
+
+    fn among(mut upload: UploadFiles, lab: &LabFolder) -> Option<FoundHomework> {
         upload.keep_folders_of(lab.name());
         let files = upload.read_with_needed_files();
         let misnamed = upload.misnamed_manifests();
@@ -141,6 +157,12 @@ struct UploadFiles {
 
 impl UploadFiles {
     fn of(path: &Path, beside: &[OsString]) -> UploadFiles {
+        let mut upload = UploadFiles::list(path, beside);
+        upload.leave_out_labkit_folders();
+        upload
+    }
+
+    fn list(path: &Path, beside: &[OsString]) -> UploadFiles {
         let Repository { files, notes } = Repository::list(path, beside);
         let (manifests, others) =
             files.into_iter().partition(|located| has_manifest_ending(located.file.name()));
@@ -152,7 +174,6 @@ impl UploadFiles {
             ));
             upload.manifests.truncate(FILES_MAX);
         }
-        upload.leave_out_labkit_folders();
         upload.manifests.sort_by_cached_key(|located| precedence(&located.file.path));
         upload
     }
@@ -238,6 +259,14 @@ impl UploadFiles {
         }
         Kept::of(&kept)
     }
+}
+
+fn has_submission_for(path: &Path, beside: &[OsString], lab: &LabFolder) -> bool {
+    survey(path, beside).iter().any(|outline| outline.is_work_for(lab.name()))
+}
+
+fn is_submission_of(located: &Located, lab: &str) -> bool {
+    is_submission_name(located.file.name()) && outline(&located.tree, &located.file).is_work_for(lab)
 }
 
 fn is_lab_or_submission(located: &Located) -> bool {

@@ -1,20 +1,23 @@
 //! Finds a `submission.yaml`, and reads the files that it refers to.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::io;
 use std::path::Path;
+use std::rc::Rc;
 
 use labkit_course::Files;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 
-use crate::choice::{choose_submission, not_found};
+use crate::choice::{choose_submissions, not_found};
 use crate::file_tree::{EntryKind, FileTree, Location};
 use crate::found_file::{FoundFile, Listing, display_path, is_archive, join, list_files, unreadable, walk};
 use crate::kept::KeptFile;
-use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILE_BYTES_MAX, SUBMISSION_BYTES_MAX};
+use crate::limits::{
+    ALTERNATIVES_MAX, ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILE_BYTES_MAX, SUBMISSION_BYTES_MAX,
+};
 use crate::names::{match_name, to_nfc};
 use crate::recognition::{SUBMISSION, read_submission};
 use crate::survey;
@@ -23,8 +26,10 @@ use crate::survey;
 /// file that was found, even if it has another name.
 #[derive(Debug)]
 pub struct SubmissionFiles {
-    tree: FileTree,
-    files: Vec<FoundFile>,
+    /// The path of the submission in the upload, for messages.
+    pub name: String,
+    tree: Rc<FileTree>,
+    files: Rc<[FoundFile]>,
     /// Whether the submission may read every file of its folder, not only those in `files`.
     owns_folder: bool,
     pub(crate) submission: FoundFile,
@@ -39,15 +44,27 @@ pub struct SubmissionFiles {
 impl SubmissionFiles {
     /// Finds a lab's submission at a path, which may lead into a ZIP file.
     pub fn find(path: &Path, lab: &str) -> Result<SubmissionFiles, Text> {
-        SubmissionFiles::find_with(path, &[], lab)
+        let mut all = SubmissionFiles::find_all(path, &[], lab)?;
+        if all.len() > 1 {
+            return Err(ambiguous(&all));
+        }
+        Ok(all.remove(0))
     }
 
-    /// Like [`SubmissionFiles::find`], for a platform that saves the files of all students in one folder. `beside`
-    /// names the student's other files.
-    pub fn find_with(path: &Path, beside: &[OsString], lab: &str) -> Result<SubmissionFiles, Text> {
+    /// Finds at least one submission. There are several if different ones are in folders or archives beside each other.
+    /// `beside` names the student's other files, if a platform saves those of all students in one folder.
+    pub fn find_all(path: &Path, beside: &[OsString], lab: &str) -> Result<Vec<SubmissionFiles>, Text> {
         let Listing { tree, files, kind } = list_files(path, beside)?;
-        let found = find_among(tree, files, lab, ARCHIVE_DEPTH_MAX)?;
-        Ok(SubmissionFiles { owns_folder: found.owns_folder || kind == EntryKind::Folder, ..found })
+        let mut all = find_among(tree, files, lab, ARCHIVE_DEPTH_MAX)?;
+        if all.len() > 1 {
+            let mut seen = BTreeSet::new();
+            all.retain(|found| seen.insert(survey::outline(&found.tree, &found.submission).digest));
+        }
+        if all.len() > ALTERNATIVES_MAX {
+            return Err(ambiguous(&all));
+        }
+        all.iter_mut().for_each(|found| found.owns_folder |= kind == EntryKind::Folder);
+        Ok(all)
     }
 
     /// Uses the given file as the submission. It may refer to the files beside it.
@@ -56,16 +73,20 @@ impl SubmissionFiles {
         // If listing fails, reading the file reports the error.
         let files = walk(&tree, Path::new("")).unwrap_or_default();
         let submission = FoundFile { path: to_nfc(at.as_os_str()), at };
-        Ok(SubmissionFiles { owns_folder: true, ..SubmissionFiles::new(tree, files, submission, Vec::new()) })
+        Ok(SubmissionFiles {
+            owns_folder: true,
+            ..SubmissionFiles::new(Rc::new(tree), files.into(), submission, Vec::new())
+        })
     }
 
     fn new(
-        tree: FileTree,
-        files: Vec<FoundFile>,
+        tree: Rc<FileTree>,
+        files: Rc<[FoundFile]>,
         submission: FoundFile,
         notes: Vec<Text>,
     ) -> SubmissionFiles {
         SubmissionFiles {
+            name: display_path(&submission.path),
             tree,
             files,
             owns_folder: false,
@@ -153,35 +174,42 @@ impl Files for SubmissionFiles {
     }
 }
 
-/// Finds the submission in a list of files, or in an archive in that list. A submission for another lab is returned only
+/// Finds the submissions in a list of files, or in the archives in that list. A submission for another lab is returned only
 /// if there is no other.
 fn find_among(
     tree: FileTree,
     files: Vec<FoundFile>,
     lab: &str,
     archive_depth: usize,
-) -> Result<SubmissionFiles, Text> {
-    let is_for_lab = |tree: &FileTree, file: &FoundFile| survey::outline(tree, file).is_work_for(lab);
-    let chosen = choose_submission(&tree, &files, lab);
+) -> Result<Vec<SubmissionFiles>, Text> {
+    let is_for_lab =
+        |found: &SubmissionFiles| survey::outline(&found.tree, &found.submission).is_work_for(lab);
+    let tree = Rc::new(tree);
+    let files: Rc<[FoundFile]> = files.into();
+    let mut unpacked = Vec::new();
+    for (submission, notes) in choose_submissions(&tree, &files, lab) {
+        unpacked.push(SubmissionFiles::new(Rc::clone(&tree), Rc::clone(&files), submission, notes));
+    }
     let mut archives: Vec<&FoundFile> =
         files.iter().filter(|file| archive_depth > 0 && is_archive(file)).collect();
-    if !archives.is_empty() && matches!(&chosen, Ok(Some((file, _))) if is_for_lab(&tree, file)) {
+    if !archives.is_empty() && unpacked.iter().any(is_for_lab) {
         archives.clear();
     }
     // An archive that is named after the lab is searched first.
     archives.sort_by_key(|file| !file.path.contains(lab));
+    let mut packed = Vec::new();
     let mut fallback = None;
     for file in archives.into_iter().take(ARCHIVES_MAX) {
-        let name = display_path(&file.path);
-        let found = find_in_archive(&tree, file, lab, archive_depth - 1)
-            .map_err(|problem| text!("{name}: {problem}"));
-        if found.as_ref().is_ok_and(|found| is_for_lab(&found.tree, &found.submission)) {
-            return found;
+        match find_in_archive(&tree, file, lab, archive_depth - 1) {
+            Ok(found) if found.iter().any(is_for_lab) => packed.extend(found),
+            other => {
+                let name = display_path(&file.path);
+                fallback.get_or_insert(other.map_err(|problem| text!("{name}: {problem}")));
+            }
         }
-        fallback.get_or_insert(found);
     }
-    match chosen? {
-        Some((submission, notes)) => Ok(SubmissionFiles::new(tree, files, submission, notes)),
+    match [packed, unpacked].into_iter().find(|found| !found.is_empty()) {
+        Some(found) => Ok(found),
         None => fallback.unwrap_or_else(|| Err(not_found(&files))),
     }
 }
@@ -191,9 +219,20 @@ fn find_in_archive(
     file: &FoundFile,
     lab: &str,
     archive_depth: usize,
-) -> Result<SubmissionFiles, Text> {
+) -> Result<Vec<SubmissionFiles>, Text> {
     let archive = tree.archive(&file.at).map_err(|error| unreadable(&error))?;
     let files = walk(&archive, Path::new("")).map_err(|error| unreadable(&error))?;
-    let found = find_among(archive, files, lab, archive_depth)?;
-    Ok(SubmissionFiles { owns_folder: true, ..found })
+    let mut all = find_among(archive, files, lab, archive_depth)?;
+    for found in &mut all {
+        found.owns_folder = true;
+        found.name = join(&display_path(&file.path), &found.name);
+    }
+    Ok(all)
+}
+
+fn ambiguous(all: &[SubmissionFiles]) -> Text {
+    let mut names: Vec<&str> = all.iter().take(ALTERNATIVES_MAX).map(|found| found.name.as_str()).collect();
+    names.extend((all.len() > ALTERNATIVES_MAX).then_some("..."));
+    let names = names.join(", ");
+    text!("there are several submissions, and it is unclear which one is for this lab: {names}")
 }

@@ -147,12 +147,13 @@ fn a_submission_can_read_other_files_of_the_same_student() {
         ("kimm_13_3_web.yaml", b"another's"),
         ("lee_14_4_submission.yaml", OTHER.as_bytes()),
     ]);
-    let found = SubmissionFiles::find_with(
+    let found = SubmissionFiles::find_all(
         &dir.path().join("kim_12_1_submission.yaml"),
         &["kim_12_2_web.yaml".into()],
         "note",
     )
-    .unwrap();
+    .unwrap()
+    .remove(0);
     assert_eq!(found.read("web.yaml").unwrap(), b"kim's");
     assert!(
         found.read("lee_14_4_submission.yaml").is_err(),

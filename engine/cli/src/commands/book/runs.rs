@@ -59,6 +59,7 @@ fn grade_solution(lab: &LabFolder) -> ReferenceRun {
         reveal_answers: true,
         live_seeds_only: false,
         skips_timeline: false,
+        has_all_refusals: false,
         student: None,
     };
     let (report, excerpt) =

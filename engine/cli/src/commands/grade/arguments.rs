@@ -71,6 +71,10 @@ pub struct GradeArguments {
     /// Withdraw an earlier --accept. Can be repeated.
     #[arg(long, value_name = "LAB/STUDENT", requires = "out", conflicts_with_all = ["on", "shards"])]
     pub withdraw: Vec<String>,
+    /// Answer a question that keeps grades pending, for all students or for one. With --out, later runs remember it. Can be
+    /// repeated.
+    #[arg(long, value_name = "LAB/DOUBT[/STUDENT]=READING", conflicts_with_all = ["on", "shards"])]
+    pub decide: Vec<String>,
     /// The student's name, if DIR is a single submission.
     #[arg(long, value_name = "ID")]
     pub student: Option<String>,
@@ -134,6 +138,7 @@ impl GradeArguments {
             as_of: self.as_of.clone(),
             accept: self.accept.clone(),
             withdraw: self.withdraw.clone(),
+            decide: self.decide.clone(),
             out: self.out.clone(),
             resume: self.resume,
             replace_zeros: self.replace_zeros,

@@ -1,30 +1,36 @@
 //! Decides whose submission each upload is, and which upload counts if a student has several.
 //!
 //! - [`owner`]: finds the student of an upload on the roster. [`teams`]: gives a team's upload to its members.
+//! - [`rivals`]: a student's uploads of unknown order.
 //!
 //! Invariant: an upload without a certain owner is graded under its own name, with a warning.
 
 mod owner;
+mod rivals;
 mod teams;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use labkit_course::variants::student_seed;
-use labkit_reports::report::{GradedSubmission, Platform, Source};
+use labkit_reports::report::{GradedSubmission, Platform, Question, Source};
 use labkit_roster::{Roster, Student};
+use labkit_submission_files::names::student_of_file;
 use labkit_submission_files::printable::readable;
+use labkit_submission_files::time::WrittenTime;
 use labkit_text::{Language, Text, text};
+use serde::{Deserialize, Serialize};
 
 use crate::download::{Download, Upload};
 use crate::rules::Rules;
 use crate::terms::Terms;
 use crate::variants::Assignment;
 use owner::{Evidence, Owner};
+pub(crate) use rivals::Rivals;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct StudentSubmission {
@@ -52,6 +58,19 @@ pub struct StudentSubmission {
     pub(crate) class_folders: Vec<PathBuf>,
     pub(crate) terms: Terms,
     pub(crate) separate_upload: Option<Box<SeparateUpload>>,
+    pub(crate) rivals: Option<Rivals>,
+    /// For a kept copy: the question about its rivals, which have no copies.
+    pub(crate) kept_question: Option<Question>,
+    pub(crate) form: Form,
+}
+
+/// Which of the submitted files are graded.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Form {
+    /// Those that the lab takes first.
+    Any,
+    /// The manifests beside a `submission.yaml`. Without both, there is no work.
+    ManifestsBesideSubmission,
 }
 
 /// A file that competes with the student's work in the folder of a class.
@@ -80,6 +99,18 @@ impl StudentSubmission {
             source.copy_time_from(stored);
         }
         Some(source)
+    }
+
+    /// Returns this submission with the files and the source of one of its rivals.
+    pub(crate) fn with_files_of(&self, rival: &StudentSubmission) -> StudentSubmission {
+        let StudentSubmission { source, folder, beside, .. } = rival.clone();
+        let terms = Terms { alternative: rival.terms.alternative, ..self.terms.clone() };
+        StudentSubmission { source, folder, beside, terms, ..self.clone() }
+    }
+
+    /// Tells a submission from its rivals.
+    pub(crate) fn files(&self) -> (&Path, Option<usize>) {
+        (&self.folder, self.terms.alternative)
     }
 
     pub(crate) fn assignment(&self) -> Assignment {
@@ -117,6 +148,8 @@ struct Candidate {
     download_index: usize,
     owner: Owner,
     notes: Vec<Text>,
+    /// The other uploads that may be later than this one.
+    rivals: Vec<Upload>,
 }
 
 /// Orders the uploads of a student from the oldest to the newest. The fields are compared in this order.
@@ -136,6 +169,21 @@ impl Candidate {
         }
     }
 
+    /// Whether it is certain that this upload replaces one that sorts before it. Names do not tell, unless a browser has
+    /// numbered the downloads.
+    fn follows(&self, older: &Candidate) -> bool {
+        let (new, old) = (&self.upload, &older.upload);
+        let is_timed = |upload: &Upload| upload.source.submitted.as_deref().and_then(WrittenTime::parse);
+        let is_later = is_timed(new).zip(is_timed(old)).is_some_and(|(new, old)| new.order() > old.order());
+        let is_downloaded_again =
+            folder_name(new) != folder_name(old) && download_name(new) == download_name(old);
+        new.source.is_of_class()
+            || new.source.platform.is_none() != old.source.platform.is_none()
+            || new.sequence > old.sequence
+            || is_later
+            || is_downloaded_again
+    }
+
     /// Returns the digest of each submission for a lab in the upload.
     fn work_digests(&self, lab: &str) -> Vec<u64> {
         let outlines = self.upload.survey().into_iter();
@@ -149,12 +197,21 @@ impl Candidate {
     fn has_handout(&self) -> bool {
         self.upload.survey().iter().any(|outline| outline.is_handed_out)
     }
+}
 
-    /// Names the upload with its folder, for a message.
-    fn location(&self) -> String {
-        let folder = self.upload.path.parent().and_then(|folder| folder.file_name()).unwrap_or_default();
-        format!("{}/{}", readable(folder), self.upload.file_name())
-    }
+/// Names an upload with its folder, for a message.
+fn location(upload: &Upload) -> String {
+    format!("{}/{}", folder_name(upload), upload.file_name())
+}
+
+fn folder_name(upload: &Upload) -> String {
+    readable(upload.path.parent().and_then(Path::file_name).unwrap_or_default())
+}
+
+/// Returns the name of an upload's download, without the number that a browser adds.
+fn download_name(upload: &Upload) -> String {
+    // `student_of_file` removes an extension, which an unpacked download lacks.
+    student_of_file(&format!("{}.", folder_name(upload).trim_end_matches(".zip"))).to_owned()
 }
 
 impl Class {
@@ -198,7 +255,7 @@ impl Class {
     /// Turns a candidate into the submission that is graded under the name `student`, and warns if its owner is
     /// unknown.
     fn add(&mut self, lab: &str, candidate: Candidate, student: String, roster: &Roster, language: Language) {
-        let Candidate { upload, owner, mut notes, .. } = candidate;
+        let Candidate { upload, owner, mut notes, rivals, .. } = candidate;
         let listed = owner.index().map(|index| &roster.students()[index]);
         match &owner {
             Owner::Unknown(_) if teams::is_in_any_worksheet(&upload, roster) => {
@@ -225,24 +282,40 @@ impl Class {
         if upload.source.is_of_class() {
             terms.exam_end = upload.source.due.as_ref().and_then(|end| end.parse().ok());
         }
+        terms.sittings.clone_from(&upload.sittings);
         // A source that has only the name adds nothing to a report.
-        let is_plain = upload.source == Source { name: student.clone(), ..Source::default() };
-        self.submissions.push(StudentSubmission {
+        let plain = Source { name: student.clone(), ..Source::default() };
+        let source_of = |upload: &Upload| Some(upload.source.clone()).filter(|source| *source != plain);
+        let mut submitted = StudentSubmission {
             student,
             is_on_roster: listed.is_some(),
-            source: (!is_plain).then_some(upload.source),
-            folder: upload.path,
-            beside: upload.beside,
+            source: source_of(&upload),
+            folder: upload.path.clone(),
+            beside: upload.beside.clone(),
             seed: student_seed(lab, &aliases[0]),
             aliases,
             class_ids: Arc::default(),
             needs_assigned_variants: false,
             is_kept: false,
-            class_folders: upload.class_folders,
+            class_folders: upload.class_folders.clone(),
             terms,
             separate_upload: None,
+            rivals: None,
+            kept_question: None,
+            form: Form::Any,
             notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
-        });
+        };
+        let mut all = Vec::new();
+        for upload in [&upload].into_iter().chain(&rivals) {
+            let mut rival = StudentSubmission { source: source_of(upload), ..submitted.clone() };
+            rival.folder.clone_from(&upload.path);
+            rival.beside.clone_from(&upload.beside);
+            all.extend(rivals::alternatives(lab, location(upload), rival));
+        }
+        submitted = submitted.with_files_of(&all[0].1);
+        submitted.rivals = Rivals::of(lab, all);
+        submitted.terms.rivals = submitted.rivals.as_ref().map(|rivals| rivals.question_id.clone());
+        self.submissions.push(submitted);
     }
 }
 
@@ -255,7 +328,13 @@ fn find_owners(downloads: Vec<Download>, roster: &Roster, rules: &Rules) -> Vec<
                 if let Some(receipt) = roster.receipt_of(&upload.source) {
                     receipt.complete(&mut upload.source);
                 }
-                candidates.push(Candidate { upload, download_index, owner, notes: Vec::new() });
+                candidates.push(Candidate {
+                    upload,
+                    download_index,
+                    owner,
+                    notes: Vec::new(),
+                    rivals: Vec::new(),
+                });
             }
         }
     }
@@ -353,7 +432,7 @@ fn conflict(group: &[Candidate], index: usize, roster: &Roster) -> Option<Text> 
 }
 
 /// Keeps a student's latest upload. A file that did not come through a platform is the latest. A handout without work for
-/// the lab replaces nothing.
+/// the lab replaces nothing. Uploads that may be later become its rivals.
 fn latest(mut group: Vec<Candidate>, lab: &str) -> Vec<Candidate> {
     if group.len() == 1 {
         return group;
@@ -365,10 +444,12 @@ fn latest(mut group: Vec<Candidate>, lab: &str) -> Vec<Candidate> {
     let (mut kept, older): (Vec<_>, Vec<_>) =
         group.into_iter().partition(|candidate| Some(candidate.recency()) == newest);
     for candidate in &mut kept {
-        let new = candidate.location();
+        let new = location(&candidate.upload);
         for replaced in &older {
-            if replaced.work_digests(lab) != candidate.work_digests(lab) {
-                let old = replaced.location();
+            if !candidate.follows(replaced) {
+                candidate.rivals.push(replaced.upload.clone());
+            } else if replaced.work_digests(lab) != candidate.work_digests(lab) {
+                let old = location(&replaced.upload);
                 candidate.notes.push(text!("{new} was graded instead of the earlier submission {old}"));
             }
         }

@@ -169,7 +169,13 @@ pub(super) fn share(candidates: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
                 upload.source.number.clone_from(&latest.upload.source.number);
             }
             let notes = latest.notes.clone();
+            let of_team = |rival: &Upload| {
+                let source = Source { group: upload.source.group.clone(), ..rival.source.clone() };
+                Upload { source: Source { number: upload.source.number.clone(), ..source }, ..rival.clone() }
+            };
+            let rivals = latest.rivals.iter().map(of_team).collect();
             shared.push(Candidate {
+                rivals,
                 upload,
                 download_index: latest.download_index,
                 owner: member.owner(),
@@ -195,7 +201,9 @@ fn latest_of_team(mut candidates: Vec<Candidate>) -> Option<Candidate> {
     }
     let new = latest.upload.file_name();
     for older in candidates {
-        if digests(&older.upload) != digests(&latest.upload) {
+        if !latest.follows(&older) {
+            latest.rivals.extend(older.rivals.into_iter().chain([older.upload]));
+        } else if digests(&older.upload) != digests(&latest.upload) {
             let old = older.upload.file_name();
             latest.notes.push(text!("{new} was graded for the team instead of {old}"));
         }

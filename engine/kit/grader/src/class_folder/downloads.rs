@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use jiff::Timestamp;
 use labkit_reports::report::{Platform, Source};
 use labkit_roster::{Enrollment, Roster, Student};
 use labkit_text::{Text, text};
 use serde::Deserialize;
 
-use super::{ExamSchedule, Member, Members, describe_problems, follow_roster, read_roster, read_settings};
+use super::{
+    ExamSchedule, Member, Members, Window, describe_problems, follow_roster, read_roster, read_settings,
+};
 use crate::class_work;
 use crate::course_downloads::CourseDownloads;
 use crate::download::{Download, Upload};
@@ -104,8 +105,8 @@ impl CourseDownloads {
                     course.warnings.push(text!("{id} has work for {lab}, which is not in this course"));
                     continue;
                 }
-                let due = settings.exams.get(&lab).and_then(|exam| exam.due(member));
-                let upload = upload(folder.clone(), &lab, id, due)?;
+                let windows = settings.exams.get(&lab).map(|exam| exam.windows(member)).unwrap_or_default();
+                let upload = upload(folder.clone(), &lab, id, &windows)?;
                 let downloads = course.by_lab.entry(lab).or_insert_with(|| vec![Download::default()]);
                 downloads[0].uploads.extend(upload);
             }
@@ -116,11 +117,11 @@ impl CourseDownloads {
 }
 
 /// Describes a student's work in one lab. Its time is known only when a version has been chosen.
-fn upload(folder: PathBuf, lab: &str, student: &str, due: Option<Timestamp>) -> io::Result<Option<Upload>> {
+fn upload(folder: PathBuf, lab: &str, student: &str, windows: &[Window]) -> io::Result<Option<Upload>> {
     let source = Source {
         name: student.to_owned(),
         platform: Some(Platform::Class),
-        due: due.map(|end| end.to_string()),
+        due: windows.iter().map(|window| window.due()).max().map(|end| end.to_string()),
         ..Source::default()
     };
     let mut files = class_work::files(&folder, lab)?;
@@ -131,5 +132,6 @@ fn upload(folder: PathBuf, lab: &str, student: &str, due: Option<Timestamp>) -> 
     let mut files = files.into_iter();
     let Some(first) = files.next() else { return Ok(None) };
     let beside = files.map(PathBuf::into_os_string).collect();
-    Ok(Some(Upload { beside, class_folders: vec![folder], ..Upload::new(source, first) }))
+    let sittings = windows.iter().map(|window| (window.opens, window.due())).collect();
+    Ok(Some(Upload { beside, sittings, class_folders: vec![folder], ..Upload::new(source, first) }))
 }

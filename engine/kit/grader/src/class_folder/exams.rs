@@ -59,9 +59,8 @@ impl ExamSchedule {
         {
             windows.push(Window { opens, closes });
         }
-        let extra_time = SignedDuration::from_mins(member.extra_minutes.into());
         for window in &mut windows {
-            window.closes = window.closes.checked_add(extra_time).unwrap_or(window.closes);
+            window.closes = member.end_of_sitting(window.closes);
         }
         windows.sort();
         windows
@@ -98,6 +97,15 @@ mod tests {
 
     fn hour(hour: i64) -> Timestamp {
         Timestamp::from_second(3600 * hour).unwrap()
+    }
+
+    #[test]
+    fn extra_time_belongs_to_the_sittings_that_are_not_over() {
+        let mut member = Member::default();
+        member.set_extra_minutes(120, hour(10));
+        member.set_extra_minutes(60, hour(20));
+        let ends = [5, 9, 12, 19, 30].map(|closes| member.end_of_sitting(hour(closes)));
+        assert_eq!(ends, [5, 11, 14, 20, 31].map(hour));
     }
 
     #[test]

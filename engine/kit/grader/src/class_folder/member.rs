@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use jiff::{SignedDuration, Timestamp};
 use labkit_roster::table::Table;
 use labkit_roster::{Enrollment, Student};
 use labkit_text::{Text, text};
@@ -23,6 +24,9 @@ pub struct Member {
     pub token: String,
     #[serde(default)]
     pub extra_minutes: u32,
+    /// From the oldest to the latest.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub extra_time_changes: Vec<ExtraTimeChange>,
     /// The ID under which the student's computers keep their work, if it is not the current one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub work_id: Option<String>,
@@ -35,6 +39,14 @@ pub struct Member {
     /// The key of the member who has taken over the work and the link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merged_into: Option<String>,
+}
+
+/// A moment at which the instructor has changed a student's extra time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ExtraTimeChange {
+    pub at: Timestamp,
+    pub minutes_before: u32,
 }
 
 /// All members of a class, sorted by key.
@@ -59,6 +71,28 @@ impl Member {
     /// student's variants.
     pub fn work_id(&self) -> &str {
         self.work_id.as_deref().unwrap_or(&self.student.id)
+    }
+
+    pub fn set_extra_minutes(&mut self, minutes: u32, now: Timestamp) {
+        if minutes != self.extra_minutes {
+            self.extra_time_changes.push(ExtraTimeChange { at: now, minutes_before: self.extra_minutes });
+            self.extra_minutes = minutes;
+        }
+    }
+
+    /// Returns the end of a sitting that closes at this time for others. A change of the extra time applies only if it was
+    /// made before the old or the new end.
+    pub fn end_of_sitting(&self, closes: Timestamp) -> Timestamp {
+        let with =
+            |minutes: u32| closes.checked_add(SignedDuration::from_mins(minutes.into())).unwrap_or(closes);
+        let changes = &self.extra_time_changes;
+        let mut ends =
+            changes.iter().map(|change| change.minutes_before).chain([self.extra_minutes]).map(with);
+        let first = ends.next().unwrap_or(closes);
+        changes
+            .iter()
+            .zip(ends)
+            .fold(first, |end, (change, new)| if change.at < end.max(new) { new } else { end })
     }
 
     /// Whether the student was dropped, on the wall or from the roster.

@@ -6,6 +6,8 @@
 //! roster.csv                the roster, or a link to it; further ones are roster-2.csv and so on
 //! grading.yaml              the policy, or a link to it
 //! marks.json                the points and comments for written answers
+//! decisions.json            the answers to the grader's questions
+//! teams/LAB.json            the teams of a lab
 //! changes.jsonl             who has changed what
 //! links.csv                 each student's link
 //! gradebook/                the results that the server keeps current
@@ -29,12 +31,13 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_roster::Roster;
 use labkit_text::{Language, Text};
 
+pub use crate::doubts::DECISIONS;
 pub use crate::gradebook::MARKS;
 pub use crate::stored::{lock, read_json};
 pub use downloads::enrolled;
 pub use enrollment::{Enrolled, Field, follow_roster};
 pub use exams::{ExamSchedule, Sitting, Window};
-pub use member::{KEY_LENGTH, Member, Members};
+pub use member::{ExtraTimeChange, KEY_LENGTH, Member, Members};
 pub use settings::{check_settings, read_settings};
 
 /// The file that marks the folder of a class.
@@ -44,6 +47,7 @@ pub const POLICY: &str = "grading.yaml";
 /// A copy of the last policy that had no mistake.
 pub const GOOD_POLICY: &str = ".grading.yaml";
 pub const LINKS: &str = "links.csv";
+pub const TEAMS: &str = "teams";
 pub const GRADEBOOK: &str = "gradebook";
 /// The folder with a folder for each student, and the file in it that names the student.
 pub const WORK: &str = "work";

@@ -4,19 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Zoned;
 use jiff::tz::TimeZone;
-use labkit_reports::report::{GradedSubmission, Outcome, Platform, Source};
-use labkit_roster::{Roster, Student, id_key};
+use labkit_reports::report::{Doubt, Gains, GradedSubmission, Outcome, Platform, Question, Reading, Source};
+use labkit_roster::{Enrollment, Roster, Student, id_key};
 use labkit_text::{Text, text};
 
-use super::deadlines::Deadlines;
+use super::deadlines::{Deadlines, TimeQuestion};
 use super::files::PreviousGrade;
 use super::platform::PlatformColumn;
 use super::{Context, Grade, Gradebook, GradedLab, Row, Status};
+use crate::doubts::question_id;
 use crate::penalty::rounded;
 use crate::rules::{Exception, Rules};
-
-/// With more than this many absent students for each who has submitted, a lab is probably not due yet.
-const ABSENT_RATIO_MAX: usize = 3;
 
 impl Gradebook {
     /// Applies a policy to the results of the labs.
@@ -164,6 +162,7 @@ fn grade_lab(
     let mut deadlines = Deadlines::new(name, &lab.class.submissions, rules);
     let earlier_grades = earlier_grades(name, roster, context);
     let submitted_count = rows.iter().filter(|row| row.grades[index].submission.is_some()).count();
+    let affects_totals = lab.weight > 0.0 && rows.first().is_some_and(|row| row.grades.len() > 1);
     let mut is_export_old = false;
     let mut has_changed = false;
     for Row { student, grades, .. } in rows.iter_mut() {
@@ -173,17 +172,23 @@ fn grade_lab(
         let exception = rules.exception(name, &student.id).unwrap_or(&no_exception);
         if let Some(graded) = lab.submission(grade) {
             grade.written = context.sheet.marks(name, graded, earlier_grade);
-            deadlines.set_penalty(graded, exception, grade);
+            let time = deadlines.set_penalty(graded, exception, earlier_grade, context.clock, grade);
+            add_questions(name, graded, time, roster, context, grade);
             set_score(lab, graded, grade);
         } else if grade.status == Status::Absent {
-            let is_due = deadlines.has_passed(exception, column.receipt(student), context.now)
-                && !has_sitting_ahead(name, student, context);
-            // An override can bring in a lab that the class has not begun.
-            grade.status = if is_due && (submitted_count > 0 || lab.due.is_some()) {
-                Status::Absent
-            } else {
-                Status::NotDue
-            };
+            let exam_end = context
+                .class
+                .as_ref()
+                .and_then(|class| class.exam_ends.get(&(name.clone(), student.id.clone())));
+            let due =
+                deadlines.of_absent(exception, column.receipt(student)).max(exam_end.copied().flatten());
+            // So far only other students have a sitting, or an override has brought in a lab that the class has not begun.
+            let is_ahead = exam_end == Some(&None) || (due.is_none() && submitted_count == 0);
+            if is_ahead || due.zip(context.now).is_some_and(|(due, now)| now <= due) {
+                grade.status = Status::NotDue;
+            } else if due.is_none() && affects_totals && student.enrollment != Enrollment::ListedEarlier {
+                ask_about_missing_work(name, &student.id, context, grade);
+            }
         }
         apply_override(exception, grade);
         let previous_percent = earlier.and_then(PreviousGrade::percent);
@@ -199,12 +204,7 @@ fn grade_lab(
             .is_some_and(|previous_percent| column.predates_import(student, lab, grade, previous_percent));
         has_changed |= grade.score != earlier_grade.and_then(|earlier| earlier.score);
     }
-    let mut warnings = deadlines.warnings();
-    let count = rows.iter().filter(|row| row.grades[index].status == Status::Absent).count();
-    let has_other_labs = rows.first().is_some_and(|row| row.grades.len() > 1);
-    if lab.due.is_none() && count > ABSENT_RATIO_MAX * submitted_count && lab.weight > 0.0 && has_other_labs {
-        warnings.push(text!("{name}: most students have submitted nothing ({count}), which counts as zero in their totals; if the lab is not due yet, set its `due` in the policy"));
-    }
+    let mut warnings = Vec::from_iter(deadlines.warning());
     warnings.extend(column.warnings(name));
     LabNotes { warnings, is_export_old, has_changed, has_worksheet: !column.worksheets.is_empty() }
 }
@@ -215,6 +215,7 @@ fn apply_override(exception: &Exception, grade: &mut Grade) {
         grade.status = if exception.is_excused { Status::Excused } else { Status::Overridden };
         grade.score = exception.points;
         grade.penalty_percent = 0.0;
+        grade.questions.clear();
     }
     grade.reason.clone_from(&exception.reason);
 }
@@ -233,15 +234,45 @@ fn earlier_grades<'a>(
     grades
 }
 
-/// Whether a student can still take an exam that others have taken.
-fn has_sitting_ahead(lab: &str, student: &Student, context: &Context) -> bool {
-    let (Some(class), Some(now)) = (&context.class, context.now) else { return false };
-    match class.exam_ends.get(&(lab.to_owned(), student.id.clone())) {
-        Some(Some(end)) => now < *end,
-        // So far only other students have a sitting.
-        Some(None) => true,
-        None => false,
+/// Gives a grade the questions that can change it, and applies the decision about its time.
+fn add_questions(
+    lab: &str,
+    graded: &GradedSubmission,
+    time: Option<TimeQuestion>,
+    roster: &Roster,
+    context: &Context,
+    grade: &mut Grade,
+) {
+    let has_stake = graded.points > 0 || graded.has_open_question() || !grade.written.is_empty();
+    if let Some(time) = time.filter(|_| has_stake && !graded.outcome.is_pending()) {
+        let mut question = time.question(question_id(lab, Doubt::UnknownTime, graded, roster), graded.points);
+        question.decision = context.decisions.about(lab, &graded.student, &question);
+        question.decided().into_iter().for_each(|reading| time.apply(reading, grade));
+        grade.questions.push(question);
     }
+    // The submissions of a student can have different times.
+    let can_matter =
+        |question: &&Question| grade.penalty_percent < 100.0 || question.doubt == Doubt::TwoSubmissions;
+    let of_work: Vec<Question> = graded.questions.iter().filter(can_matter).cloned().collect();
+    grade.questions.extend(of_work);
+}
+
+/// Asks whether missing work counts in the totals, although its lab has no deadline.
+fn ask_about_missing_work(lab: &str, student: &str, context: &Context, grade: &mut Grade) {
+    const NOT_DUE: &str = "not-due";
+    let reading =
+        |id: &str, label: Text| Reading { points: None, ..Reading::new(id, label, 0, Gains::new()) };
+    let readings = vec![
+        reading("zero", text!("missing work counts as zero")),
+        reading(NOT_DUE, text!("the lab is not due yet")),
+    ];
+    let mut question = Question::new(Doubt::NoDeadline, Text::default(), readings);
+    question.id = Doubt::NoDeadline.question_id(lab, &[]);
+    question.decision = context.decisions.about(lab, student, &question);
+    if question.decision.as_deref() == Some(NOT_DUE) {
+        grade.status = Status::NotDue;
+    }
+    grade.questions.push(question);
 }
 
 /// Sets the status, the points and the score of a submission, whose penalty and written answers are known.
@@ -255,7 +286,8 @@ fn set_score(lab: &GradedLab, graded: &GradedSubmission, grade: &mut Grade) {
     let is_comparable = graded.points_max == lab.class.points_max || graded.points == 0;
     grade.status = Status::of(graded.outcome);
     grade.lab_digest.clone_from(&graded.lab_digest);
-    grade.points = (grade.status != Status::Pending && is_comparable).then_some(f64::from(graded.points));
+    let is_certain = grade.status != Status::Pending && !grade.has_open_question();
+    grade.points = (is_certain && is_comparable).then_some(f64::from(graded.points));
     let checks = grade.points.map(|points| penalized(points, grade.penalty_percent));
     grade.score = checks.zip(written).map(|(checks, written)| rounded(checks + written));
     if grade.score.is_none() {
@@ -292,6 +324,7 @@ fn total_percent(labs: &[GradedLab], grades: &[Grade]) -> Option<f64> {
         }
         match grade.status {
             Status::Pending => return None,
+            _ if grade.has_open_question() => return None,
             Status::Excused | Status::NotDue => continue,
             _ => earned += lab.weight * grade.score.unwrap_or(0.0) / f64::from(lab.points_max()),
         }

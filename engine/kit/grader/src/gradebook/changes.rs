@@ -132,7 +132,7 @@ impl Marks {
     /// Adds the grades of a lab's summary, for students whose grade is not known from a gradebook.
     pub fn add_summary(&mut self, class: &ClassReport) {
         for graded in &class.submissions {
-            let status = Status::of(graded.outcome);
+            let status = if graded.is_pending() { Status::Pending } else { Status::of(graded.outcome) };
             let score =
                 matches!(status, Status::Graded | Status::Refused).then_some(f64::from(graded.points));
             let key = (class.lab.clone(), graded.student.clone());

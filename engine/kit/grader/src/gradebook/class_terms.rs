@@ -14,3 +14,9 @@ pub struct ClassTerms {
     /// The end of each exam, by lab and student. It is `None` if only others have a sitting yet.
     pub(crate) exam_ends: BTreeMap<(String, String), Option<Timestamp>>,
 }
+
+impl ClassTerms {
+    pub(crate) fn first_end_of_exam(&self, lab: &str) -> Option<Timestamp> {
+        self.exam_ends.iter().filter(|((exam, _), _)| exam == lab).filter_map(|(_, end)| *end).min()
+    }
+}

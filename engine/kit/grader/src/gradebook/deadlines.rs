@@ -5,14 +5,17 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
-use labkit_reports::report::{GradedSubmission, Platform, Source, WorkChoice};
+use labkit_course::policy::LatePenalty;
+use labkit_reports::report::{
+    Doubt, Gains, GradedSubmission, Platform, Question, Reading, Source, WorkChoice,
+};
 use labkit_roster::Receipt;
 use labkit_submission_files::time::WrittenTime;
 use labkit_text::{Text, text};
 
-use super::Grade;
+use super::{Grade, SeenInTime};
 use crate::class::StudentSubmission;
-use crate::penalty::{days_late, deadline, penalty_percent};
+use crate::penalty::{days_late, deadline, penalty_percent, rounded};
 use crate::rules::{Exception, LabRules, Rules, Times};
 
 /// The times of the overrides in one lab, by team.
@@ -56,19 +59,29 @@ impl Rules {
 
     /// Returns the share of its points that a student's file keeps after the late penalty.
     pub(crate) fn share_of_upload(&self, lab: &str, student: &str, source: &Source) -> f64 {
-        let graded = GradedSubmission {
-            source: Some(source.clone()),
-            ..GradedSubmission::absent(student, 0, Vec::new())
-        };
         let no_exception = Exception::default();
         let exception = self.exception(lab, student).unwrap_or(&no_exception);
-        let mut grade = Grade::default();
-        Deadlines::new(lab, &[], self).set_penalty(&graded, exception, &mut grade);
-        1.0 - grade.penalty_percent / 100.0
+        let mut deadlines = Deadlines::new(lab, &[], self);
+        let lateness = deadlines.lateness(source, false, exception);
+        1.0 - penalty_percent(lateness.least_days, deadlines.late()) / 100.0
     }
 }
 
-/// Applies the deadlines of one lab, and collects warnings about missing or doubtful times.
+/// What is known about the days by which a submission is late.
+struct Lateness {
+    due: Option<Timestamp>,
+    least_days: u32,
+    /// `None` if `least_days` is exact.
+    uncertain: Option<Uncertain>,
+}
+
+struct Uncertain {
+    why: Text,
+    /// The days that count if the instructor decides that the work was late.
+    days_if_late: u32,
+}
+
+/// Applies the deadlines of one lab.
 pub(super) struct Deadlines<'a> {
     lab: &'a str,
     rules: &'a Rules,
@@ -80,13 +93,8 @@ pub(super) struct Deadlines<'a> {
     team_times: TeamTimes,
     /// The deadlines that the platform has given to the members of each team.
     team_deadlines: BTreeMap<&'a str, Vec<&'a String>>,
-    /// Number of submissions that have a deadline but no time.
-    without_time: usize,
     /// Number of submissions whose time is that of a Git commit.
     with_commit_time: usize,
-    /// The students whose penalty depends on Canvas's mark `LATE` alone.
-    marked_late: Vec<String>,
-    warnings: Vec<Text>,
 }
 
 impl<'a> Deadlines<'a> {
@@ -115,94 +123,99 @@ impl<'a> Deadlines<'a> {
             uses_platform: lab_rules.due.is_some() || moodle_sources.all(|source| source.due.is_some()),
             team_times: TeamTimes::new(members),
             team_deadlines,
-            without_time: 0,
             with_commit_time: 0,
-            marked_late: Vec::new(),
-            warnings: Vec::new(),
         }
     }
 
-    /// Whether a student who has submitted nothing has missed the deadline. Without one, the lab is due.
-    pub fn has_passed(
-        &self,
-        exception: &Exception,
-        receipt: Option<&Receipt>,
-        now: Option<Timestamp>,
-    ) -> bool {
-        let platform_due = receipt.and_then(|receipt| self.parse(receipt.due.as_ref()?));
-        let due = self.due(exception.times(), platform_due);
-        due.zip(now).is_none_or(|(due, now)| due < now)
+    /// Returns the deadline of a student who has submitted nothing.
+    pub fn of_absent(&self, exception: &Exception, receipt: Option<&Receipt>) -> Option<Timestamp> {
+        self.due(exception.times(), receipt.and_then(|receipt| self.parse(receipt.due.as_ref()?)))
     }
 
-    /// Sets the days after the deadline, and the penalty in percent.
-    pub fn set_penalty(&mut self, graded: &GradedSubmission, exception: &Exception, grade: &mut Grade) {
-        let late = self.lab_rules.late.unwrap_or(self.rules.late);
+    /// Sets the days after the deadline and the penalty. Returns a question if they depend on an unknown time.
+    pub fn set_penalty(
+        &mut self,
+        graded: &GradedSubmission,
+        exception: &Exception,
+        earlier: Option<&Grade>,
+        clock: Option<Timestamp>,
+        grade: &mut Grade,
+    ) -> Option<TimeQuestion> {
         let source = graded.source.clone().unwrap_or_default();
         // Work in a class has no time until a version is chosen, and an accepted version is on time.
         let is_accepted = graded.choice.as_ref().is_some_and(WorkChoice::counts_accepted);
         if source.is_of_class() && (is_accepted || graded.outcome.is_pending()) {
-            return;
+            return None;
         }
-        let times = self.team_times.with_partners(exception.times(), source.group.as_deref());
-        let platform_due = self.platform_deadline(&source, graded);
-        let due = self.due(times, platform_due);
-        // An unreadable time is reported only if there is a deadline.
-        let submitted = if due.is_some() { self.submission_time(&source, times, graded) } else { None };
-        let days = if let (Some(due), Some(submitted)) = (due, submitted) {
-            if source.is_commit_time && times.submitted.is_none() {
-                self.with_commit_time += 1;
-            }
-            days_late(due, submitted, late)
-        } else {
-            if due.is_some() && source.platform != Some(Platform::Canvas) {
-                self.without_time += 1;
-            }
-            if source.late
-                && late.percent_per_day > 0.0
-                && !exception.is_excused
-                && exception.points.is_none()
-            {
-                self.marked_late.push(graded.student.clone());
-                grade.is_penalty_estimated = true;
-            }
-            // Canvas reports only that a submission is late, and knows nothing of an extension in the policy.
-            u32::from(source.late && times.extension.is_none())
-        };
-        grade.days_late = days;
-        grade.penalty_percent = penalty_percent(days, late);
-    }
-
-    /// Returns when the work was submitted. The time of an override takes precedence over the reported one.
-    fn submission_time(
-        &mut self,
-        source: &Source,
-        times: Times,
-        graded: &GradedSubmission,
-    ) -> Option<Timestamp> {
-        let Some(written) = &source.submitted else { return times.submitted };
-        // The choice of a version from a class has already applied the override.
         let is_chosen =
             source.is_of_class() && graded.choice.as_ref().is_some_and(|choice| choice.version.is_some());
-        if times.submitted.is_some() && !is_chosen {
-            return times.submitted;
+        // The choice of a version from a class has already applied the override's time.
+        let mut lateness = self.lateness(&source, is_chosen, exception);
+        let has_given_time = self.times(exception, &source).submitted.is_some();
+        if graded.is_time_outdated && !has_given_time && lateness.due.is_some() {
+            let why = text!("the work has changed since its time was reported");
+            lateness.uncertain.get_or_insert(Uncertain { why, days_if_late: lateness.least_days.max(1) });
         }
-        self.parse_or_warn(written, graded)
+        let late = self.late();
+        grade.days_late = lateness.least_days;
+        grade.penalty_percent = penalty_percent(lateness.least_days, late);
+        let Uncertain { why, days_if_late } = lateness.uncertain?;
+        if lateness.least_days == 0 {
+            grade.seen_in_time = lateness.due.and_then(|due| seen_in_time(graded, due, earlier, clock));
+        }
+        let is_silent =
+            grade.seen_in_time.is_some() || grade.penalty_percent >= penalty_percent(u32::MAX, late);
+        (!is_silent).then(|| TimeQuestion {
+            why,
+            days_if_late,
+            percent_if_late: penalty_percent(days_if_late, late),
+        })
+    }
+
+    fn lateness(&mut self, source: &Source, is_chosen: bool, exception: &Exception) -> Lateness {
+        let times = self.times(exception, source);
+        let platform_due = self.platform_deadline(source);
+        let due = self.due(times, platform_due.clone().ok().flatten());
+        let submitted = match (&source.submitted, times.submitted) {
+            (Some(written), given) if given.is_none() || is_chosen => self.read(written).map(Some),
+            (_, given) => Ok(given),
+        };
+        let uncertain = |why: Text, days: u32| Some(Uncertain { why, days_if_late: days.max(1) });
+        let (least_days, uncertain) = match (due, submitted, platform_due) {
+            (Some(due), Ok(Some(submitted)), platform_due) => {
+                self.with_commit_time += usize::from(source.is_commit_time && times.submitted.is_none());
+                match (days_late(due, submitted, self.late()), platform_due) {
+                    (days @ 1.., Err(why)) => (0, uncertain(why, days)),
+                    (days, _) => (days, None),
+                }
+            }
+            (_, _, Err(why)) | (Some(_), Err(why), _) => (0, uncertain(why, 1)),
+            // Canvas reports only that a submission is late, and knows nothing of an extension in the policy.
+            _ if source.late => {
+                (u32::from(times.extension.is_none()), uncertain(text!("Canvas marks it as late"), 1))
+            }
+            (Some(_), ..) if source.platform != Some(Platform::Canvas) => (0, uncertain(Text::default(), 1)),
+            _ => (0, None),
+        };
+        Lateness { due, least_days, uncertain }
+    }
+
+    fn times(&self, exception: &Exception, source: &Source) -> Times {
+        self.team_times.with_partners(exception.times(), source.group.as_deref())
+    }
+
+    fn late(&self) -> LatePenalty {
+        self.lab_rules.late.unwrap_or(self.rules.late)
     }
 
     /// Returns the latest deadline that the platform has given to the student or to a partner.
-    fn platform_deadline(&mut self, source: &Source, graded: &GradedSubmission) -> Option<Timestamp> {
+    fn platform_deadline(&self, source: &Source) -> Result<Option<Timestamp>, Text> {
         if !self.uses_platform {
-            return None;
+            return Ok(None);
         }
-        let mut latest = source.due.as_ref().and_then(|due| self.parse_or_warn(due, graded));
-        if let Some(partner_deadlines) =
-            source.group.as_deref().and_then(|team| self.team_deadlines.get(team))
-        {
-            for due in partner_deadlines {
-                latest = latest.max(self.parse(due));
-            }
-        }
-        latest
+        let own = source.due.as_ref().map(|due| self.read(due)).transpose()?;
+        let of_partners = source.group.as_deref().and_then(|team| self.team_deadlines.get(team));
+        Ok(of_partners.into_iter().flatten().map(|due| self.parse(due)).fold(own, Option::max))
     }
 
     fn due(&self, times: Times, platform_due: Option<Timestamp>) -> Option<Timestamp> {
@@ -213,30 +226,61 @@ impl<'a> Deadlines<'a> {
         Some(WrittenTime::parse(written)?.in_zone(Some(&self.zone))?.timestamp())
     }
 
-    fn parse_or_warn(&mut self, written: &str, graded: &GradedSubmission) -> Option<Timestamp> {
-        let time = self.parse(written);
-        let lab = self.lab;
-        let student = &graded.student;
-        if time.is_none() {
-            self.warnings.push(text!("{lab}: cannot read the submission time of {student}: {written:?}"));
-        }
-        time
+    fn read(&self, written: &str) -> Result<Timestamp, Text> {
+        self.parse(written).ok_or_else(|| text!("cannot read the time {written:?}"))
     }
 
-    pub fn warnings(mut self) -> Vec<Text> {
+    pub fn warning(&self) -> Option<Text> {
         let lab = self.lab;
-        if !self.marked_late.is_empty() {
-            let students = self.marked_late.join(", ");
-            self.warnings.push(text!("{lab}: Canvas marks some submissions as late but reports no time ({students}); each counts as one day late, or as on time if the student has an extension. For the exact penalty, add an override with `submitted`"));
-        }
-        let count = self.without_time;
-        if count > 0 {
-            self.warnings.push(text!("{lab}: submissions without a time count as on time ({count}); add the Moodle worksheet, or an override with `submitted`"));
-        }
         let count = self.with_commit_time;
-        if count > 0 {
-            self.warnings.push(text!("{lab}: some times come from Git commits ({count}), and a commit's author can set any time; for a firm deadline, clone the repositories when it passes"));
-        }
-        self.warnings
+        (count > 0).then(|| text!("{lab}: some times come from Git commits ({count}), and a commit's author can set any time; for a firm deadline, clone the repositories when it passes"))
+    }
+}
+
+/// Returns the proof that work was there before a deadline: this run, or an earlier one.
+fn seen_in_time(
+    graded: &GradedSubmission,
+    due: Timestamp,
+    earlier: Option<&Grade>,
+    clock: Option<Timestamp>,
+) -> Option<SeenInTime> {
+    let of_earlier_run = earlier.and_then(|earlier| earlier.seen_in_time.clone());
+    let of_this_run = clock
+        .filter(|clock| *clock <= due)
+        .map(|_| SeenInTime { work_digest: graded.work_digest.clone(), deadline: due });
+    of_earlier_run
+        .filter(|seen| seen.work_digest == graded.work_digest && seen.deadline <= due)
+        .or(of_this_run)
+}
+
+/// What the instructor has to decide about work without a certain time.
+pub(super) struct TimeQuestion {
+    why: Text,
+    days_if_late: u32,
+    percent_if_late: f64,
+}
+
+impl TimeQuestion {
+    const ON_TIME: &str = "on-time";
+    const LATE: &str = "late";
+
+    pub fn question(&self, id: String, points: u32) -> Question {
+        let reading = |id: &str, label: Text, percent: f64| Reading {
+            points: Some(rounded(f64::from(points) * (100.0 - percent) / 100.0)),
+            ..Reading::new(id, label, points, Gains::new())
+        };
+        let count = self.days_if_late;
+        let late = text!("the work was {count} day late" | "the work was {count} days late");
+        let readings = vec![
+            reading(TimeQuestion::ON_TIME, text!("the work was on time"), 0.0),
+            reading(TimeQuestion::LATE, late, self.percent_if_late),
+        ];
+        Question { id, ..Question::new(Doubt::UnknownTime, self.why.clone(), readings) }
+    }
+
+    pub fn apply(&self, decided: &Reading, grade: &mut Grade) {
+        let is_late = decided.id == TimeQuestion::LATE;
+        (grade.days_late, grade.penalty_percent) =
+            if is_late { (self.days_if_late, self.percent_if_late) } else { (0, 0.0) };
     }
 }

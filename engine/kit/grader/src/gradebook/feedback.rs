@@ -240,9 +240,10 @@ impl GradedLab {
         let mut parts = Vec::new();
         let graded = self.submission(grade);
         if let Some(graded) = graded {
-            let points = graded.points;
+            let points = graded.points_of_replay.unwrap_or(graded.points);
             let most = graded.points_max;
             parts.push(text!("The checks earned {points} of {most} points."));
+            parts.extend(graded.notices_about(&grade.questions));
             parts.extend(self.class.instructor_points.map(|most| describe_written(grade, most)));
         }
         let percent = grade.penalty_percent;
@@ -287,11 +288,6 @@ fn describe_written(grade: &Grade, most: u32) -> Text {
 fn describe_penalty(grade: &Grade) -> Text {
     let count = grade.days_late;
     let percent = grade.penalty_percent;
-    if grade.is_penalty_estimated {
-        return text!(
-            "Canvas marks the submission as late. Without its time, it counts as one day late, which costs {percent}%. If that is wrong, tell your instructor."
-        );
-    }
     text!(
         "The submission was {count} day late, which costs {percent}%."
             | "The submission was {count} days late, which costs {percent}%."

@@ -7,8 +7,8 @@ use std::{fs, io};
 use jiff::Timestamp;
 use labkit_files::{FileChange, Replacement};
 use labkit_reports::copies::Finding;
-use labkit_reports::report::GradedSubmission;
 use labkit_reports::report::csv::{id_cell, line};
+use labkit_reports::report::{GradedSubmission, Question};
 use labkit_roster::{Enrollment, Roster, Student};
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
@@ -75,7 +75,7 @@ struct StoredLab {
     version: LabVersion,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_grades_of_other_release: bool,
-    /// Whether a grade can change without a new submission: the grader has failed, or the policy chooses among versions.
+    /// Whether a grade can change without a new submission: the grader has failed, or the policy or a decision chooses.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_provisional_grades: bool,
     /// The real clusters that have graded the lab, each with its version.
@@ -146,6 +146,15 @@ impl StoredGradebook {
     /// Returns the marks of all written answers.
     pub(super) fn written_marks(&self) -> impl Iterator<Item = &WrittenMark> {
         self.students.iter().flat_map(|row| &row.grades).flat_map(Grade::all_marks)
+    }
+
+    /// Returns each question with its lab and its student.
+    pub fn questions(&self) -> impl Iterator<Item = (&str, &str, &Question)> {
+        self.students.iter().flat_map(|row| {
+            self.labs.iter().zip(&row.grades).flat_map(|(lab, grade)| {
+                grade.questions.iter().map(|question| (lab.name.as_str(), row.student.id.as_str(), question))
+            })
+        })
     }
 
     pub fn marks(&self) -> Marks {
@@ -321,7 +330,9 @@ fn ask_for_platforms_grades(exports: &[Export]) -> Option<Text> {
 impl StoredLab {
     fn of(lab: &GradedLab) -> StoredLab {
         let submissions = &lab.class.submissions;
-        let is_provisional = |graded: &GradedSubmission| graded.needs_retry() || graded.choice.is_some();
+        let is_provisional = |graded: &GradedSubmission| {
+            graded.needs_retry() || graded.choice.is_some() || !graded.questions.is_empty()
+        };
         StoredLab {
             name: lab.class.lab.clone(),
             title: lab.class.title.clone(),
@@ -387,7 +398,9 @@ impl Grade {
             text!("late")
         };
         let mut remarks = Vec::new();
-        if !matches!(self.status, Status::Graded | Status::NotDue) {
+        if self.status == Status::Pending && self.has_open_question() {
+            remarks.push(text!("waiting for a decision").in_language(language));
+        } else if !matches!(self.status, Status::Graded | Status::NotDue) {
             remarks.push(self.status.word(language));
         }
         if self.days_late > 0 {
@@ -398,6 +411,10 @@ impl Grade {
         {
             remarks.push(text!("{points} points with the variants of another id").in_language(language));
         }
+        let decided = self.questions.iter().filter(|question| !question.doubt.is_about_lab());
+        remarks.extend(
+            decided.filter_map(Question::decided).map(|reading| reading.for_log().in_language(language)),
+        );
         remarks.extend(self.reason.clone());
         remarks
     }

@@ -40,7 +40,8 @@ impl<'a> LoweredGrade<'a> {
             return None;
         }
         let new = lab.submission(grade)?;
-        if new.outcome.is_pending() {
+        // The instructor decides about such points anyway.
+        if new.outcome.is_pending() || !new.questions.is_empty() {
             return None;
         }
         Some(LoweredGrade { lab: &lab.class.lab, old: new.lowered_from.as_ref()?, new })

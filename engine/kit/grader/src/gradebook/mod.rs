@@ -4,6 +4,7 @@
 //! - [`written`]: the sheet in which the instructor grades written answers.
 //! - [`changes`]: compares the grades with those of the previous run. [`review`]: lists what needs a person.
 //! - [`versions`]: lists better work that does not count. [`pending`]: lists the failures of the grader.
+//! - [`questions`]: lists the doubts that the instructor has to decide.
 //! - [`lowered`]: lists the grades that an upgrade has lowered.
 //! - [`overview`]: what the class server shows of it.
 //! - [`files`]: the gradebook as CSV and JSON. [`exports`]: the files that platforms import. [`feedback`]: what students
@@ -23,6 +24,7 @@ mod lowered;
 mod overview;
 mod pending;
 mod platform;
+mod questions;
 mod review;
 #[cfg(test)]
 mod tests;
@@ -34,12 +36,13 @@ use std::path::PathBuf;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use labkit_reports::report::{ClassReport, GradedSubmission};
+use labkit_reports::report::{ClassReport, GradedSubmission, Question};
 use labkit_roster::Student;
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::doubts::Decisions;
 use crate::penalty::rounded;
 
 pub use changes::{Change, Marks};
@@ -79,6 +82,9 @@ pub struct Gradebook {
 pub struct Context {
     /// Labs with a later deadline do not count yet. Without a time, all are due.
     pub now: Option<Timestamp>,
+    /// The real time, whatever `now` is. No work that the run has read is later.
+    pub clock: Option<Timestamp>,
+    pub decisions: Decisions,
     pub previous: Option<StoredGradebook>,
     pub sheet: AnswerSheet,
     /// Whether the files to import replace the zeros in a platform that labkit has not given.
@@ -143,9 +149,12 @@ pub struct Grade {
     /// Days after the deadline, rounded up.
     pub days_late: u32,
     pub penalty_percent: f64,
-    /// Whether the penalty depends on Canvas's mark `LATE` alone.
-    #[serde(skip)]
-    pub is_penalty_estimated: bool,
+    /// For work without a time: it was there before this deadline.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seen_in_time: Option<SeenInTime>,
+    /// The doubts that can change the grade or the total, whether they are decided or not.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub questions: Vec<Question>,
     /// The points that count, after the penalty or an override. `None` if absent, pending or excused.
     pub score: Option<f64>,
     /// The reason that the instructor gave for an override.
@@ -173,6 +182,20 @@ pub struct Grade {
     pub replaces_zero: bool,
 }
 
+/// A run before a deadline has had this work.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SeenInTime {
+    work_digest: String,
+    deadline: Timestamp,
+}
+
+impl Grade {
+    pub fn has_open_question(&self) -> bool {
+        self.questions.iter().any(Question::is_open)
+    }
+}
+
 /// How a grade was determined.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -185,8 +208,8 @@ pub enum Status {
     Absent,
     /// Nothing was submitted, and the deadline has not passed.
     NotDue,
-    /// The grader has failed on the submission, grading was interrupted, a written answer has no points yet, or the
-    /// points are out of another maximum.
+    /// The grader has failed on the submission, grading was interrupted, a question is open, a written answer has no points
+    /// yet, or the points are out of another maximum.
     Pending,
     /// The instructor has set the points.
     Overridden,

@@ -10,7 +10,7 @@ use labkit_reports::report::{ClassReport, GradedSubmission};
 use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 
-use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Remedy, Row, Status};
+use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Marking, Remedy, Row, Status, WrittenMark};
 use crate::result_paths::report_in_course;
 use crate::stored::read_json;
 
@@ -55,6 +55,9 @@ pub struct Answer {
     pub text: String,
     pub points_max: u32,
     pub students: Vec<String>,
+    /// The latest mark for an answer that this one has replaced.
+    #[serde(default)]
+    pub earlier: Option<Marking>,
 }
 
 impl OverviewLab {
@@ -93,7 +96,8 @@ impl Gradebook {
     fn overview_concerns(&self) -> Vec<Concern> {
         let of_grades = self.grade_concerns().map(|(_, concern)| concern);
         let of_versions = self.version_concerns().map(|(_, concern)| concern);
-        let mut concerns: Vec<Concern> = of_versions.chain(of_grades).collect();
+        let mut concerns = self.question_concerns();
+        concerns.extend(of_versions.chain(of_grades));
         // The class server has a page of its own for written answers.
         concerns.retain(|concern| concern.remedy != Some(Remedy::Mark));
         concerns.extend(self.labs.iter().flat_map(copies));
@@ -117,7 +121,10 @@ impl Gradebook {
                     text: answer.text.clone(),
                     points_max: mark.points_max,
                     students: Vec::new(),
+                    earlier: None,
                 });
+                let earlier = grade.earlier_written.iter().find(|earlier| earlier.question == mark.question);
+                shared.earlier = shared.earlier.take().or(earlier.map(WrittenMark::marking));
                 shared.students.push(row.student.id.clone());
             }
         }
@@ -156,10 +163,11 @@ impl Overview {
         let grade = &row.grades[index];
         let report: Option<StoredReport> = read_json(&report_in_course(out, &lab.name, &row.student.id))?;
         let has_counted_work = !matches!(grade.status, Status::Absent | Status::NotDue);
-        let submissions = match report {
-            Some(report) if has_counted_work => vec![report.graded],
-            _ => Vec::new(),
-        };
+        let mut submissions = Vec::from_iter(report.filter(|_| has_counted_work).map(|report| report.graded));
+        for graded in &mut submissions {
+            graded.questions.clone_from(&grade.questions);
+            graded.decide(|question| question.decision.clone());
+        }
         // The feedback is made from a gradebook with only this student and this lab.
         let submission = if submissions.is_empty() { None } else { Some(0) };
         let grade = Grade { submission, ..grade.clone() };

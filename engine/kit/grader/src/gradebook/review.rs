@@ -1,10 +1,9 @@
 //! Lists the grades that the instructor should look at, with the reasons. A grade whose points the instructor has
 //! overridden is never listed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_replay::report::other_version_warning;
-use labkit_reports::report::{GradedSubmission, Outcome, Source};
+use labkit_reports::report::{Doubt, GradedSubmission, Outcome, Reading, Source};
 use labkit_roster::Enrollment;
 use labkit_roster::table::parse_number;
 use labkit_sim::seed::fnv1a;
@@ -36,12 +35,31 @@ pub enum Remedy {
     Accept { version: String },
     /// No longer counting a version that was accepted.
     Withdraw,
+    /// Choosing one of the readings of a doubt.
+    #[serde(rename_all = "camelCase")]
+    Decide {
+        doubt: Doubt,
+        /// The id of the question.
+        question: String,
+        detail: Text,
+        points_max: u32,
+        readings: Vec<Reading>,
+        decision: Option<String>,
+    },
 }
 
 impl Concern {
     pub(super) fn new(lab: &GradedLab, row: &Row, reason: Text) -> Concern {
         let students = vec![row.student.id.clone()];
         Concern { lab: lab.class.lab.clone(), students, reason, affects_grade: true, remedy: None }
+    }
+
+    /// Whether the instructor has dealt with it. `settled` has the ids of the concerns that were left as they are.
+    pub fn is_settled(&self, settled: &BTreeSet<String>) -> bool {
+        match &self.remedy {
+            Some(Remedy::Decide { decision, .. }) => decision.is_some(),
+            _ => settled.contains(&self.id()),
+        }
     }
 
     /// Returns the key under which the concern is remembered as settled. It changes with the reason, so a settled
@@ -60,7 +78,10 @@ pub struct Review {
     pub students: Vec<String>,
     /// Whether the reason costs points, or keeps a grade from the platform. These come first.
     pub affects_grade: bool,
-    /// The command that the reason refers to.
+    /// Further lines, such as what each reading gives each student.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub details: Vec<String>,
+    /// The command that the reason refers to, or one line for each choice.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
 }
@@ -80,17 +101,30 @@ impl Gradebook {
             let Concern { lab, students, reason, affects_grade, .. } = concern;
             let reason = reason.in_language(language);
             let key = (!affects_grade, index, reason.clone());
-            let empty = Review { lab, reason, students: Vec::new(), affects_grade, command: None };
+            let empty = Review {
+                lab,
+                reason,
+                students: Vec::new(),
+                affects_grade,
+                details: Vec::new(),
+                command: None,
+            };
             groups.entry(key).or_insert(empty).students.extend(students);
         }
-        let mut reviews: Vec<Review> = groups.into_values().collect();
+        let mut reviews = self.question_reviews(language);
+        reviews.extend(groups.into_values());
         reviews.extend(self.version_reviews(language));
         reviews.sort_by_key(|review| !review.affects_grade);
         reviews
     }
 
+    /// Returns those of the [`Gradebook::reviews`] that need no gradebook.
+    pub fn reviews_of_work(&self, language: Language) -> Vec<Review> {
+        [self.question_reviews(language), self.version_reviews(language)].concat()
+    }
+
     pub(super) fn is_settled(&self, concern: &Concern) -> bool {
-        self.settled.contains(&concern.id())
+        concern.is_settled(&self.settled)
     }
 
     /// Returns the concerns that do not come from the history of the work, each with the index of its lab.
@@ -143,9 +177,6 @@ fn submission_concerns(
             .map(|reason| Concern { remedy: Some(Remedy::Mark), ..concern(reason) }),
     );
     concerns.extend(grade_affecting_reasons(lab, row, grade, graded, has_roster).map(concern));
-    concerns.extend(
-        remarks(graded).into_iter().map(|reason| Concern { affects_grade: false, ..concern(reason) }),
-    );
     concerns
 }
 
@@ -172,7 +203,6 @@ fn grade_affecting_reasons(
     let lowered =
         LoweredGrade::of(lab, grade).map(|lowered| in_each_language(|language| lowered.describe(language)));
     let reasons = [
-        grade.is_penalty_estimated.then(|| text!("Canvas marks the submission as late but reports no time, so the penalty is an estimate; look up the time in SpeedGrader, and add an override with `submitted`")),
         (has_roster && row.student.enrollment == Enrollment::Unlisted).then(|| text!("not on the roster")),
         graded.is_outdated.then(|| text!("{points}/{most} is from an earlier version of the lab; grade the submission again, or add an override")),
         graded.points_as_played.map(|points| text!("{points} points with the variants of another id")),
@@ -187,7 +217,8 @@ fn describe_fall(lab: &GradedLab, grade: &Grade, graded: &GradedSubmission) -> O
     let best = grade.earlier_percents.iter().copied().reduce(f64::max)?;
     // In a class, no work replaces better work. If a late score falls, the instructor has set a deadline or a penalty.
     let is_by_policy = grade.penalty_percent > 0.0 && graded.source.as_ref().is_some_and(Source::is_of_class);
-    (best > now && !is_by_policy).then(|| text!("the score has fallen from {best}% to {now}%"))
+    (best > now && !is_by_policy && grade.questions.is_empty())
+        .then(|| text!("the score has fallen from {best}% to {now}%"))
 }
 
 fn in_each_language(write: impl Fn(Language) -> Text) -> Text {
@@ -226,19 +257,4 @@ fn describe_platform_conflict(grade: &Grade) -> Option<Text> {
             .replaces_zero
             .then(|| text!("the import replaces a zero in the platform; to keep it, add an override")),
     }
-}
-
-/// The notes and warnings of a report, without those that [`grade_affecting_reasons`] covers or that every student has after an edit of the lab.
-fn remarks(graded: &GradedSubmission) -> Vec<Text> {
-    if graded.is_outdated || graded.points_as_played.is_some() {
-        return Vec::new();
-    }
-    let mut notes = Vec::new();
-    if graded.outcome == Outcome::Graded {
-        notes.extend(graded.problems.iter().map(Text::plain));
-    }
-    notes.extend_from_slice(&graded.warnings);
-    let other_version = other_version_warning();
-    notes.retain(|note| note.en != other_version.en);
-    notes
 }

@@ -45,14 +45,18 @@ fn gradebook(policy: &str, outcome: Outcome, source: Source) -> Gradebook {
     )
 }
 
-/// Checks the score of a submission with a time, or with Canvas's mark `LATE`.
-#[track_caller]
-fn check(overrides: &str, submitted: &str, score: f64) -> Vec<Text> {
+/// Returns the gradebook of a submission with a time, or with Canvas's mark `LATE`.
+fn with_time(overrides: &str, submitted: &str) -> Gradebook {
     let source = match submitted {
         "LATE" => Source { platform: Some(Platform::Canvas), late: true, ..Source::default() },
         time => Source { submitted: Some(time.to_owned()), ..Source::default() },
     };
-    let gradebook = gradebook(&format!("{PENALTY}overrides: [{overrides}]\n"), Outcome::Graded, source);
+    gradebook(&format!("{PENALTY}overrides: [{overrides}]\n"), Outcome::Graded, source)
+}
+
+#[track_caller]
+fn check(overrides: &str, submitted: &str, score: f64) -> Vec<Text> {
+    let gradebook = with_time(overrides, submitted);
     assert_eq!(gradebook.rows[0].grades[0].score, Some(score));
     gradebook.warnings
 }
@@ -70,14 +74,19 @@ fn each_started_day_after_the_grace_period_costs_its_percentage() {
     check("", "Tuesday, 6 October 2026, 11:59 PM", 7.2);
     check("", "Wednesday, 7 October 2026, 12:00 AM", 6.4);
     check("", "2026-12-01 00:00", 6.0);
-    assert_eq!(check("", "soon", 8.0)[0].en, "web: cannot read the submission time of 007: \"soon\"");
 }
 
 #[test]
-fn a_penalty_without_a_time_is_reported() {
-    for (overrides, score) in [("", 7.2), ("{student: 7, lab: web, due: 2026-10-07}", 8.0)] {
-        let warnings = check(overrides, "LATE", score);
-        assert!(warnings[0].en.contains("as late but reports no time (007)"), "{warnings:?}");
+fn a_penalty_without_a_time_is_a_question() {
+    for (overrides, submitted, detail) in [
+        ("", "soon", "cannot read the time \"soon\""),
+        ("", "LATE", "Canvas marks it as late"),
+        ("{student: 7, lab: web, due: 2026-10-07}", "LATE", "Canvas marks it as late"),
+    ] {
+        let grade = &with_time(overrides, submitted).rows[0].grades[0];
+        let points = Vec::from_iter(grade.questions[0].readings.iter().map(|reading| reading.points));
+        assert_eq!((grade.status, grade.score), (Status::Pending, None));
+        assert_eq!((grade.questions[0].detail.en.as_str(), points), (detail, vec![Some(8.0), Some(7.2)]));
     }
 }
 

@@ -4,7 +4,7 @@
 use jiff::Timestamp;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_reports::report::{
-    GradedSubmission, OtherAnswer, Outcome, Source, UnconfirmedClaim, UncountedReason,
+    Doubt, GradedSubmission, OtherAnswer, Outcome, Source, UnconfirmedClaim, UncountedReason,
 };
 use labkit_text::{Language, Text, text};
 
@@ -20,7 +20,7 @@ pub struct RepeatCommand {
 
 impl Gradebook {
     /// Returns one item for each student and reason. [`Gradebook::reviews`] includes them.
-    pub fn version_reviews(&self, language: Language) -> Vec<Review> {
+    pub(super) fn version_reviews(&self, language: Language) -> Vec<Review> {
         let open = self.version_concerns().filter(|(_, concern)| !self.is_settled(concern));
         open.filter_map(|(graded, concern)| self.with_command(graded, concern, language)).collect()
     }
@@ -48,10 +48,11 @@ impl Gradebook {
                 ..concern(reason)
             });
         }
-        if let Some(reason) = difference(graded, choice.unconfirmed) {
-            concerns.push(Concern { affects_grade: graded.points < graded.points_max, ..concern(reason) });
+        let is_asked = graded.questions.iter().any(|question| question.doubt == Doubt::UnconfirmedClaim);
+        if graded.points < graded.points_max && !is_asked {
+            concerns.extend(difference(graded, choice.unconfirmed).map(concern));
         }
-        concerns.extend(after_correction(graded).into_iter().map(concern));
+        concerns.extend(after_correction(graded).map(concern));
         concerns
     }
 
@@ -78,10 +79,10 @@ impl Gradebook {
                 Some(text!("To withdraw that decision, run:")),
                 Some(self.command(graded, "--withdraw", &work)?),
             ),
-            Some(Remedy::Mark) | None => (None, None),
+            Some(Remedy::Mark | Remedy::Decide { .. }) | None => (None, None),
         };
         let reason = Text::joined([&reason].into_iter().chain(&advice), ". ").in_language(language);
-        Some(Review { lab, reason, students, affects_grade, command })
+        Some(Review { lab, reason, students, affects_grade, details: Vec::new(), command })
     }
 
     /// Returns the command that repeats this run with one more flag, if such a run can change this submission.
@@ -130,20 +131,11 @@ impl Gradebook {
 }
 
 /// Describes the points that a student may still lack after the lab was corrected.
-fn after_correction(graded: &GradedSubmission) -> Vec<Text> {
-    let mut reasons = Vec::new();
-    if let Some(choice) = &graded.choice
-        && graded.points < graded.points_max
-    {
-        if let Some(count) = choice.unjudged {
-            reasons.push(text!("the lab has changed, and some earlier versions of this work ({count}) exceed the limit of replays; one of them may earn more"));
-        }
-        if !choice.passed_elsewhere.is_empty() {
-            let checks = choice.passed_elsewhere.iter().cloned().collect::<Vec<_>>().join(", ");
-            reasons.push(text!("the lab has changed, and other versions of this work now earn more for these checks: {checks}; to award the points, add an override"));
-        }
-    }
-    reasons
+fn after_correction(graded: &GradedSubmission) -> Option<Text> {
+    let checks = Vec::from_iter(graded.choice.as_ref()?.passed_elsewhere.iter().cloned()).join(", ");
+    (graded.points < graded.points_max && !checks.is_empty()).then(|| {
+        text!("the lab has changed, and other versions of this work now earn more for these checks: {checks}; to award the points, add an override")
+    })
 }
 
 /// Describes how a replay differs from the live run.

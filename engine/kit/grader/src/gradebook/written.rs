@@ -70,7 +70,7 @@ pub struct WrittenMark {
 }
 
 impl WrittenMark {
-    fn marking(&self) -> Marking {
+    pub(super) fn marking(&self) -> Marking {
         Marking { points: self.points, comment: self.comment.clone() }
     }
 

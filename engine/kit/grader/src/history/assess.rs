@@ -6,16 +6,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_reports::report::{
-    Divergence, FailedReplay, Outcome, Report, Source, UnconfirmedClaim, UncountedReason, UncountedWork,
-    WorkChoice,
+    Divergence, Doubt, FailedReplay, Gains, Outcome, Question, Report, Source, UnconfirmedClaim,
+    UncountedReason, UncountedWork, WorkChoice,
 };
 use labkit_text::{Text, text};
 use labkit_work::{Candidate, Choice, Confirmed, Decision, Policy, Replay, Version, choose};
 
 use super::History;
 use super::written::Written;
-use crate::class::{SeparateUpload, StudentSubmission};
-use crate::grade_result::GradeResult;
+use crate::class::{Form, SeparateUpload, StudentSubmission};
+use crate::doubts::of_replay::unconfirmed_claim;
+use crate::grade_result::{self, GradeResult};
 use crate::terms::Terms;
 
 /// A worker's response to a submission.
@@ -38,6 +39,8 @@ pub struct Assessment {
     /// Where the replay departed from the student's own run, if a version earned fewer points than it claimed.
     pub divergence: Option<Divergence>,
     pub warnings: Vec<Text>,
+    /// The question about submissions of unknown order.
+    pub question: Option<Question>,
     /// The share of its points that the result keeps after the late penalty.
     share: f64,
     /// The version that counts, if it has a penalty. It is listed if a separate file with fewer points displaces it.
@@ -59,10 +62,17 @@ type ReplayedVersions = BTreeMap<Version, ReplayedVersion>;
 
 /// Grades the work that counts for a student.
 pub fn assess<E>(submitted: &StudentSubmission, grade: &mut GradeFn<'_, E>) -> Result<Assessment, E> {
-    let mut assessment = match grade(submitted, None)? {
-        Response::Result(result) => Assessment::of(submitted, result),
-        Response::History(history) => assess_history(submitted, &history, grade)?,
-    };
+    let mut assessment = assess_best_form(submitted, grade)?;
+    assessment.question = submitted.kept_question.clone();
+    if let Some(rivals) = &submitted.rivals {
+        let mut others = BTreeMap::new();
+        for (_, rival) in rivals.all.iter().filter(|(_, rival)| rival.files() != submitted.files()) {
+            others.insert(rival.files(), assess_best_form(&submitted.with_files_of(rival), grade)?.result);
+        }
+        let results =
+            rivals.all.iter().map(|(_, rival)| others.get(&rival.files()).unwrap_or(&assessment.result));
+        assessment.question = rivals.question(&assessment.result, &Vec::from_iter(results));
+    }
     if let Some(upload) = &submitted.separate_upload
         && assessment.result.failure().is_none()
     {
@@ -76,6 +86,28 @@ pub fn assess<E>(submitted: &StudentSubmission, grade: &mut GradeFn<'_, E>) -> R
         }
     }
     Ok(assessment)
+}
+
+/// If an upload has both a `submission.yaml` and manifests, the better one counts.
+fn assess_best_form<E>(submitted: &StudentSubmission, grade: &mut GradeFn<'_, E>) -> Result<Assessment, E> {
+    let assessment = match grade(submitted, None)? {
+        Response::Result(result) => Assessment::of(submitted, result),
+        Response::History(history) => assess_history(submitted, &history, grade)?,
+    };
+    if submitted.is_of_class() || assessment.result.has_full_marks() || assessment.result.failure().is_some()
+    {
+        return Ok(assessment);
+    }
+    let manifests = StudentSubmission { form: Form::ManifestsBesideSubmission, ..submitted.clone() };
+    let Response::Result(result) = grade(&manifests, None)? else { return Ok(assessment) };
+    if result.points() <= assessment.result.points() {
+        return Ok(Assessment {
+            failed_replay: assessment.failed_replay.clone().or(result.failure()),
+            ..assessment
+        });
+    }
+    let warning = text!("the manifests count, because they earn more than the submission.yaml beside them");
+    Ok(Assessment { warnings: vec![warning], ..Assessment::of(submitted, result) })
 }
 
 /// Replays versions until [`choose`] has decided which one counts, or has found that it cannot decide yet.
@@ -130,11 +162,13 @@ fn assess_decision(
         unjudged: Some(decision.unjudged).filter(|count| *count > 0),
         ..WorkChoice::default()
     };
+    let mut claim_in_doubt = None;
     if let Some(Confirmed { candidate, points, .. }) = decision.unconfirmed {
         let claimed = candidate.claimed.min(history.points_max);
         choice.unconfirmed = Some(UnconfirmedClaim { claimed, earned: points });
         if let GradeResult::Report(replay) = &replayed[&candidate.version].result {
             assessment.divergence.clone_from(&replay.report.divergence);
+            claim_in_doubt = (replay.is_as_played && !candidate.is_estimate).then_some(claimed);
         }
     }
     if terms.accepted.is_some() && !history.candidates.iter().any(|candidate| terms.accepts(candidate)) {
@@ -160,6 +194,9 @@ fn assess_decision(
             choice.passed_elsewhere =
                 passed_elsewhere(&replay.report, &replayed, |other| terms.share(other, false) >= share);
             assessment.written = Written::choose(history, terms, &candidate);
+            if let Some(claimed) = claim_in_doubt {
+                ask_about_claim(replay, claimed);
+            }
             replay.work.fingerprint.attempt_seeds.clone_from(&history.seeds);
             if choice.uncounted.is_none()
                 && let Some((version, answer)) = assessment.written.other.take()
@@ -170,6 +207,14 @@ fn assess_decision(
         }
     }
     Assessment { choice: Some(choice), ..assessment }
+}
+
+/// Asks about the points that a history claims. They include those of its finished tasks.
+fn ask_about_claim(replay: &mut grade_result::Replay, claimed: u32) {
+    let points = replay.report.points;
+    let gains = Gains::from([(Doubt::UnconfirmedClaim.name(), i64::from(claimed.saturating_sub(points)))]);
+    replay.questions.retain(|question| question.doubt != Doubt::UnconfirmedClaim);
+    replay.questions.extend(unconfirmed_claim(points, Text::default(), gains).if_it_matters());
 }
 
 /// Returns the checks that earn more in a version that has gained by a correction of the lab. A student who gives up on a
@@ -215,6 +260,7 @@ impl Assessment {
             failed_replay: None,
             divergence: None,
             warnings: Vec::new(),
+            question: None,
             share: 1.0,
             late_version: None,
             written: Written::default(),

@@ -39,11 +39,7 @@ fn result(points: Option<u32>) -> GradeResult {
     let Some(points) = points else { return GradeResult::Failed(Outcome::OverLimit, Vec::new()) };
     GradeResult::Report(Box::new(Replay {
         report: Report { points, ..Report::default() },
-        notes: Vec::new(),
-        claim: None,
-        points_as_played: None,
-        work: Default::default(),
-        picture: None,
+        ..Replay::default()
     }))
 }
 

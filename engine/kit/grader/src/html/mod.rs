@@ -81,7 +81,8 @@ struct ReviewView<'a> {
     lab: Option<&'a str>,
     students: Vec<StudentLink<'a>>,
     reason: String,
-    command: Option<&'a str>,
+    details: &'a [String],
+    commands: Vec<&'a str>,
     affects_grade: bool,
 }
 
@@ -180,7 +181,8 @@ impl Page<'_> {
                 lab: lab.map(|lab| self.localize(&lab.class.title)),
                 students: review.students.iter().map(|id| links[id]).collect(),
                 reason: shortened_to(&review.reason.replace('`', ""), Review::REASON_LENGTH_MAX),
-                command: review.command.as_deref(),
+                details: &review.details,
+                commands: review.command.iter().flat_map(|commands| commands.lines()).collect(),
                 affects_grade: review.affects_grade,
             });
         }

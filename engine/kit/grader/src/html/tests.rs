@@ -106,7 +106,7 @@ fn a_report_has_the_statistics_the_copies_and_the_steps() {
         assert!(text.contains(expected), "{expected:?} is not in: {text}");
     }
     let course = visible(&report(&["web", "db"], &class, Language::Ko));
-    assert!(course.starts_with("학급 보고서 강의") && course.contains("제출물 6 / 8 평균 45 %"), "{course}");
+    assert!(course.starts_with("학급 보고서 강의") && course.contains("제출물 6 / 8 평균 60 %"), "{course}");
 }
 
 #[test]

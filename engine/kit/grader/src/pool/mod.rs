@@ -181,11 +181,16 @@ impl Pool {
                 return Ok(());
             }
             let submitted = class[index];
-            let mut kept = None;
+            let mut kept: Option<Kept> = None;
             let assessment = assess(submitted, &mut |submission, version| {
-                // A separately submitted file has a copy already.
-                let kept = if submission.folder == submitted.folder { &mut kept } else { &mut None };
-                self.grade_one(&mut worker, submission, version, kept, interrupted, notify)
+                let mut files = None;
+                let response =
+                    self.grade_one(&mut worker, submission, version, &mut files, interrupted, notify);
+                // A separately submitted file has a copy already, and a rival gets none.
+                if submission.files() == submitted.files() {
+                    kept = [kept.take(), files].into_iter().flatten().reduce(Kept::with);
+                }
+                response
             })?;
             on_graded(index, assessment, kept);
         }
@@ -314,6 +319,8 @@ impl Pool {
             path: submitted.folder.clone().into_os_string(),
             beside: submitted.beside.clone(),
             origin,
+            form: submitted.form,
+            alternative: submitted.terms.alternative.unwrap_or(0),
             version,
             student: submitted.student.clone(),
             assignment: submitted.assignment(),

@@ -146,6 +146,9 @@ fn label(graded: &GradedSubmission) -> String {
 
 /// Returns the failed checks of a submission, or why it has no grade.
 fn note(screen: &Screen, graded: &GradedSubmission) -> (Style, String) {
+    if graded.has_open_question() {
+        return (Style::Yellow, graded.state(screen.language));
+    }
     if graded.outcome != GradeOutcome::Graded {
         let outcome = graded.outcome.word(screen.language);
         return match graded.problems.first().and_then(|problem| problem.lines().next()) {

@@ -24,6 +24,10 @@ pub fn print_course(screen: &Screen, format: Format, run: &Run<'_>, course: &Cou
     print_grades(screen, format, run, course);
     if format == Format::Text {
         print_reviews_and_files(screen, course);
+    } else if course.gradebook.rows.iter().flat_map(|row| &row.grades).any(Grade::has_open_question) {
+        screen.print_error(text!(
+            "Some grades wait for your decision. To see the questions, grade without --format."
+        ));
     }
     print_copies(screen, format, course);
     print_changes(screen, &course.changes);
@@ -62,7 +66,7 @@ fn print_reviews_and_files(screen: &Screen, course: &CourseRun) {
         print_reviews(screen, &course.gradebook.reviews(screen.language));
         print_files(screen, files);
     } else {
-        print_reviews(screen, &course.gradebook.version_reviews(screen.language));
+        print_reviews(screen, &course.gradebook.reviews_of_work(screen.language));
     }
     if let Ok(Some(report)) = &course.report {
         let report = report.display();
@@ -109,11 +113,16 @@ fn print_reviews(screen: &Screen, reviews: &[Review]) {
         return;
     }
     screen.print(screen.paint(Style::Yellow, text!("To review:")));
-    for Review { lab, reason, students, command, .. } in reviews.iter().take(REVIEWS_MAX) {
+    for Review { lab, reason, students, details, command, .. } in reviews.iter().take(REVIEWS_MAX) {
         screen.print_lines(screen.wrap("  ", format!("{lab}: {}", list_students(screen, students))));
         screen.print_lines(screen.wrap("    ", truncate(reason, Review::REASON_LENGTH_MAX)));
+        // The last line says how to decide.
+        let (listed, omitted) = details.split_at(details.len().min(REVIEWS_MAX));
+        for line in listed.iter().chain(omitted.last()) {
+            screen.print_lines(screen.wrap("      ", truncate(line, Review::REASON_LENGTH_MAX)));
+        }
         // Not wrapped, so that it can be copied.
-        if let Some(command) = command {
+        for command in command.iter().flat_map(|commands| commands.lines()) {
             screen.print(format!("      {command}"));
         }
     }

@@ -7,12 +7,12 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use labkit_course::variants::student_seed;
-use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
+use labkit_reports::report::{ClassReport, Doubt, GradedSubmission, Outcome, Source};
 use labkit_roster::{Roster, Student};
 use labkit_text::text;
 
 use super::{MadeWith, Results, StoredReport, upgrade};
-use crate::class::StudentSubmission;
+use crate::class::{Form, StudentSubmission};
 use crate::gradebook::GradedLab;
 use crate::result_paths::folder_name;
 use crate::rules::Rules;
@@ -88,7 +88,9 @@ impl Results {
             if in_this_run.contains(current_member_id(&stored, roster)) {
                 continue;
             }
-            if is_of_former_team(&stored, roster) {
+            let is_unshared =
+                rules.has_teams(&class.lab) && is_of_former_partner(&stored, roster, &in_this_run);
+            if is_unshared || is_of_former_team(&stored, roster) {
                 self.remove_reports(&stored.graded.student)?;
                 continue;
             }
@@ -273,6 +275,21 @@ fn is_of_former_team(stored: &StoredReport, roster: &Roster) -> bool {
     ids.filter_map(|id| roster.by_id(id)).any(|index| roster.students()[index].team != *team)
 }
 
+/// Whether a report is for the upload of a partner who is in this run, and is no longer in the student's team.
+fn is_of_former_partner(stored: &StoredReport, roster: &Roster, in_this_run: &BTreeSet<&str>) -> bool {
+    let Some(source) = stored.graded.source.as_ref().filter(|source| source.group.is_some()) else {
+        return false;
+    };
+    let Some((student, uploader)) =
+        roster.by_id(&stored.graded.student).zip(roster.find_label(&source.name).index())
+    else {
+        return false;
+    };
+    let uploader = &roster.students()[uploader];
+    let are_partners = roster.team(&uploader.team).is_some_and(|members| members.contains(&student));
+    in_this_run.contains(uploader.id.as_str()) && !are_partners
+}
+
 /// Describes the copy of a submission. Returns `None` for a report of the first releases, which lacks the student's ids.
 fn kept_submission(
     stored: &StoredReport,
@@ -296,8 +313,22 @@ fn kept_submission(
         notes: if graded.outcome == Outcome::Graded { graded.problems.clone() } else { Vec::new() },
         is_kept: true,
         class_folders: Vec::new(),
-        terms: Terms { exam_end: stored.terms.exam_end, accepted: stored.terms.accepted, ..Terms::default() },
+        terms: Terms {
+            exam_end: stored.terms.exam_end,
+            sittings: stored.terms.sittings.clone(),
+            accepted: stored.terms.accepted,
+            rivals: stored.terms.rivals.clone(),
+            alternative: stored.terms.alternative,
+            ..Terms::default()
+        },
         separate_upload: None,
+        rivals: None,
+        kept_question: graded
+            .questions
+            .iter()
+            .find(|question| question.doubt == Doubt::TwoSubmissions)
+            .cloned(),
+        form: Form::Any,
     })
 }
 

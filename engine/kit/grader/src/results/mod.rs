@@ -2,13 +2,11 @@
 //! atomically, so that finished reports survive an interruption or a full disk.
 //!
 //! - [`lab_folder`]: gives each lab its own folder.
-//! - [`content`]: detects whether a submission has changed since it was graded.
 //! - [`earlier`]: keeps the grades of students who are not part of this run, and finds those of an earlier lab.
 //! - [`upgrade`]: marks the grades of another release, and remembers those that this one has lowered.
 //! - [`located`]: finds the copy of one student's submission.
 //! - [`waiting`]: keeps a grade if the grader fails. [`uploads`]: keeps the separate files of a class's students.
 
-pub(crate) mod content;
 mod earlier;
 mod lab_folder;
 mod located;
@@ -26,20 +24,20 @@ use labkit_files::FileChange;
 use labkit_reports::report::{ClassReport, GradedSubmission, Report, Source, Visibility};
 use labkit_sim::seed::fnv1a;
 use labkit_submission_files::kept::Kept;
-use labkit_text::{Language, Text, text};
+use labkit_text::Language;
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::acceptance;
 use crate::class::{StudentSubmission, add_class_ids};
+use crate::content::{self, LargeFiles};
 use crate::output::Output;
-use crate::result_paths::file_name;
+use crate::result_paths::{DECISIONS_IN_RESULTS, TEAMS_IN_RESULTS, file_name};
 use crate::rules::Rules;
 use crate::stored::read_if_valid;
 use crate::terms::Terms;
 use crate::variants::Claim;
-use content::LargeFiles;
 use earlier::NameInDownload;
 
 pub(crate) use lab_folder::{ResultsFolder, lab_of_results};
@@ -52,7 +50,9 @@ const PICTURES: &str = ".pictures";
 const SUBMISSIONS: &str = ".submissions";
 
 /// All hidden files and folders that the results of a lab can have.
-pub(crate) const HIDDEN_RESULTS: [&str; 7] = [
+pub(crate) const HIDDEN_RESULTS: [&str; 9] = [
+    DECISIONS_IN_RESULTS,
+    TEAMS_IN_RESULTS,
     PICTURES,
     SUBMISSIONS,
     acceptance::ACCEPTED,
@@ -251,7 +251,7 @@ impl Results {
         let _ = fs::remove_dir(self.folder().join("reports")).and_then(|()| fs::remove_dir(self.folder()));
     }
 
-    /// Writes the reports of one student. Warns if the work has changed, but its time has not. If the stored grade
+    /// Writes the reports of one student. Notes if the work has changed, but its time has not. If the stored grade
     /// stays, it replaces `graded`.
     pub(crate) fn write_reports(
         &self,
@@ -281,9 +281,8 @@ impl Results {
             _ => digest.clone(),
         };
         // In a class, the time is that of one version, and the history can grow after it.
-        if timed_digest.is_some() && timed_digest != digest && !submitted.is_of_class() {
-            graded.warnings.push(no_newer_time());
-        }
+        graded.is_time_outdated =
+            timed_digest.is_some() && timed_digest != digest && !submitted.is_of_class();
         let student = &graded.student;
         self.write_gradescope(graded)?;
         let mut changes = vec![(picture_path(self.folder(), student), reports.picture.map(Vec::from))];
@@ -377,11 +376,26 @@ impl Results {
             // A submission without a readable copy gets no digest.
             let kept = fs::read(self.kept_path(&graded.student)).ok();
             stored["timedDigest"] = kept.as_deref().map(zip_digest).into();
-            graded.warnings.retain(|warning| *warning != no_newer_time());
+            graded.is_time_outdated = false;
         }
         graded.source = source;
         stored["graded"] = serde_json::to_value(&*graded)?;
         self.write(&path, format!("{stored}\n"))
+    }
+
+    /// Writes again what a student reads, because the questions about the work or their decisions may have changed.
+    pub fn show_decisions(&self, graded: &GradedSubmission) -> io::Result<()> {
+        #[derive(Deserialize)]
+        struct WithReport {
+            report: Report,
+        }
+        if let Some(WithReport { report }) = read_if_valid(&self.report_path(&graded.student, "json")) {
+            self.write(
+                &self.report_path(&graded.student, "md"),
+                graded.to_markdown(&report, self.options.language),
+            )?;
+        }
+        self.write_gradescope(graded)
     }
 
     /// Writes the summary of the class.
@@ -438,14 +452,8 @@ fn submission_time(source: Option<&Source>) -> Option<&str> {
     source?.submitted.as_deref()
 }
 
-fn zip_digest(zip: &[u8]) -> String {
+pub(crate) fn zip_digest(zip: &[u8]) -> String {
     format!("{:016x}", fnv1a(zip))
-}
-
-fn no_newer_time() -> Text {
-    text!(
-        "the work has changed, but no newer time is known for it, so the time of the earlier submission counts"
-    )
 }
 
 /// Reads the picture of a student's run from the folder of a lab. A report is complete without it.

@@ -26,7 +26,7 @@ impl Results {
             return false;
         }
         if new.needs_retry() {
-            return new.earned_points() < stored.graded.earned_points();
+            return new.outcome.is_pending() || new.points < stored.graded.points;
         }
         let is_same_work = submitted.is_kept
             || (stored.graded.is_from_other_release() && !self.has_changed(stored, submitted));

@@ -2,12 +2,26 @@
 
 use labkit_course::LabFolder;
 use labkit_real_cluster::{ClusterOptions, ClusterPool};
+use labkit_screen::Failure;
+use labkit_text::text;
 
 use super::error::RunError;
 use super::host::Host;
 use super::options::RunOptions;
 use crate::clusters::Clusters;
 use crate::pool::Pool;
+
+/// Fails if one of these labs would be graded on a real cluster without its students' images.
+pub(super) fn require_builds<'a>(
+    options: &RunOptions,
+    labs: impl Iterator<Item = &'a LabFolder>,
+) -> Result<(), RunError> {
+    let mut on_clusters = labs.filter(|lab| options.uses_clusters(lab, false));
+    match on_clusters.find_map(|lab| options.clusters.missing_build(lab)) {
+        Some(problem) => Err(RunError::Host(Failure::usage(problem).next(text!("add --build COMMAND")))),
+        None => Ok(()),
+    }
+}
 
 /// Makes a pool grade on the clusters of the options, with one job for each. `selector` selects the lab.
 pub(super) fn add_to(
@@ -27,15 +41,7 @@ pub(super) fn add_to(
     let source = host.lab_source(selector).map_err(RunError::Host)?;
     let clusters = ClusterPool::new(lab, source.files.as_ref(), &ordered)
         .map_err(|error| RunError::Write(std::env::temp_dir(), error))?;
-    let warning = options.clusters.missing_build(lab);
-    if let Some(warning) = &warning {
-        host.warn(warning.clone());
-    }
-    Ok(Pool {
-        jobs,
-        clusters: Some(Clusters { pool: clusters, warning, language: options.language }),
-        ..pool
-    })
+    Ok(Pool { jobs, clusters: Some(Clusters { pool: clusters, language: options.language }), ..pool })
 }
 
 /// Returns the contexts of a shard, which are at least one, and the others.

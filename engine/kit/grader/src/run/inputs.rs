@@ -1,10 +1,12 @@
 //! Reads everything that `labkit grade` needs before it grades: the labs, the downloads, the roster, the policy and the
 //! previous gradebook.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use jiff::{Timestamp, Zoned};
 use labkit_course::{LabFolder, LoadedCourse, MemoryFiles, PolicyFile};
 use labkit_files::{Access, EditableFile};
 use labkit_handout::require_checks;
@@ -14,16 +16,19 @@ use labkit_storage::real_time;
 use labkit_submission_files::printable::readable;
 use labkit_text::{Text, text};
 
+use super::decide::{self, NewDecision};
 use super::edited::read_sources;
 use super::error::RunError;
 use super::host::Host;
 use super::of_class;
 use super::options::RunOptions;
+use super::teams::LabTeams;
 use crate::class::Class;
 use crate::class_folder::{GOOD_POLICY, check_settings, is_class_folder};
 use crate::course_downloads::CourseDownloads;
+use crate::doubts::rivals::follow_decision;
 use crate::download::Download;
-use crate::gradebook::{Context, SheetFile, StoredGradebook};
+use crate::gradebook::{ClassTerms, Context, SheetFile, StoredGradebook};
 use crate::output::Output;
 use crate::rules::{KnownLab, Rules};
 
@@ -38,7 +43,12 @@ pub struct Inputs {
     pub(super) known_labs: Vec<KnownLab>,
     /// Empty if there is no gradebook.
     pub(super) course_title: Text,
+    /// The names of the labs that the course lists as exams.
+    pub(super) exams: BTreeSet<String>,
     pub(super) roster: Roster,
+    /// By lab.
+    pub(super) teams: BTreeMap<String, LabTeams>,
+    pub(super) new_decisions: Vec<NewDecision>,
     pub rules: Rules,
     /// The folder of `--out`, if it has or gets a gradebook.
     pub(super) gradebook_folder: Option<PathBuf>,
@@ -64,9 +74,14 @@ impl Inputs {
         let course_labs = course.as_ref().map(numbered_labs).unwrap_or_default();
         inputs.known_labs = course_labs.iter().map(|(number, lab)| KnownLab::new(number, lab)).collect();
         inputs.course_title = course.as_ref().map(|course| course.course.title.clone()).unwrap_or_default();
+        let exams = course.iter().flat_map(|course| course.course.entries()).filter(|entry| entry.exam);
+        inputs.exams = exams.map(|entry| entry.name().to_owned()).collect();
         let path = &options.submissions;
         let downloads = match lab {
             Some(lab) => {
+                if host.is_exam(options.lab.as_deref().unwrap_or(lab.name())).map_err(RunError::Host)? {
+                    inputs.exams.insert(lab.name().to_owned());
+                }
                 let download = inputs.lab_download(options, &lab)?;
                 vec![(lab, vec![download])]
             }
@@ -82,14 +97,21 @@ impl Inputs {
             inputs.rules = read_policy(path, &inputs.known_labs, &inputs.roster)?;
         }
         inputs.context.repeat_command = options.repeat_command();
+        let clock = real_time::date();
+        inputs.context.clock = Some(clock);
         inputs.context.now = Some(match &options.as_of {
             Some(text) => inputs.rules.time(text).ok_or_else(|| RunError::InvalidTime(text.clone()))?,
-            None => real_time::date(),
+            None => clock,
         });
+        inputs.new_decisions = decide::read(options, &mut inputs.context)?;
         for (lab, downloads) in downloads {
             require_checks(&lab).map_err(RunError::Handout)?;
-            let mut class =
-                Class::new(lab.name(), downloads, &inputs.roster, &inputs.rules, options.language);
+            inputs.read_teams(options, lab.name(), clock)?;
+            let roster = inputs.roster_of(lab.name());
+            let mut class = Class::new(lab.name(), downloads, roster, &inputs.rules, options.language);
+            for submitted in &mut class.submissions {
+                follow_decision(lab.name(), submitted, &inputs.context.decisions);
+            }
             inputs.warnings.append(&mut class.warnings);
             inputs.classes.push((lab, class));
         }
@@ -98,7 +120,32 @@ impl Inputs {
             .filter(|lab| options.shards.is_none() && inputs.may_have_outdated_grades(lab))
             .cloned()
             .collect();
+        for lab in inputs.other_labs.clone() {
+            inputs.read_teams(options, lab.name(), clock)?;
+        }
         Ok(inputs)
+    }
+
+    /// Returns the roster with the teams of a lab.
+    pub(super) fn roster_of(&self, lab: &str) -> &Roster {
+        self.teams.get(lab).map_or(&self.roster, |teams| &teams.roster)
+    }
+
+    fn read_teams(&mut self, options: &RunOptions, lab: &str, now: Timestamp) -> Result<(), RunError> {
+        let teams = LabTeams::read(options, lab, &self.roster, &self.rules, now)
+            .map_err(|error| RunError::Read(options.submissions.clone(), error))?;
+        self.teams.extend(teams.map(|teams| (lab.to_owned(), teams)));
+        Ok(())
+    }
+
+    /// Whether a lab belongs in the gradebook even if nobody has worked on it: an override gives points for it, or it is due
+    /// in a class, whose folder has all work.
+    pub(super) fn counts_without_work(&self, lab: &str) -> bool {
+        let is_due_in = |class: &ClassTerms| {
+            let due = self.rules.of(lab).due.as_ref().map(Zoned::timestamp);
+            due.into_iter().chain(class.first_end_of_exam(lab)).any(|end| Some(end) < self.context.now)
+        };
+        self.rules.sets_points_in(lab) || self.context.class.as_ref().is_some_and(is_due_in)
     }
 
     /// Whether the output folder has the gradebook of an earlier run.
@@ -117,7 +164,7 @@ impl Inputs {
                     || version.lab_digest != Some(format!("{:016x}", lab.digest()))
                     || self.roster.has_receipts()
             }
-            None => self.rules.sets_points_in(lab.name()),
+            None => self.counts_without_work(lab.name()),
         };
         is_affected
             && lab.lab.exam.is_none()
@@ -146,7 +193,10 @@ impl Inputs {
             other_labs: Vec::new(),
             known_labs: Vec::new(),
             course_title: Text::default(),
+            exams: BTreeSet::new(),
             roster,
+            teams: BTreeMap::new(),
+            new_decisions: Vec::new(),
             rules: Rules::default(),
             gradebook_folder: if needs_gradebook || previous.is_some() { options.out.clone() } else { None },
             output: Output::new(access),

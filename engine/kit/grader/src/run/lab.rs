@@ -12,8 +12,9 @@ use super::error::RunError;
 use super::host::Host;
 use super::inputs::Inputs;
 use super::options::RunOptions;
-use super::{accept, clusters, workers};
+use super::{accept, clusters, decide, workers};
 use crate::class::StudentSubmission;
+use crate::doubts;
 use crate::gradebook::{GradedLab, LabVersion, Marks, StoredGradebook};
 use crate::grading::{Grading, Outdated};
 use crate::results::{Results, ResultsOptions};
@@ -83,12 +84,12 @@ impl LabRuns {
 }
 
 impl LabRun {
-    /// Replaces the grades of this run with their merged form, and adds the absent students.
-    fn show_merged_grades(&mut self) {
+    /// Replaces the grades of this run with their merged form.
+    fn show_merged_grades(&mut self, with_absent: bool) {
         let in_this_run: BTreeSet<&String> =
             self.class.submissions.iter().map(|graded| &graded.student).collect();
         let is_shown = |graded: &&GradedSubmission| {
-            graded.outcome == Outcome::Absent || in_this_run.contains(&graded.student)
+            (with_absent && graded.outcome == Outcome::Absent) || in_this_run.contains(&graded.student)
         };
         let shown = self.merged.class.submissions.iter().filter(is_shown).cloned().collect();
         self.class.submissions = shown;
@@ -105,8 +106,14 @@ impl Run<'_> {
                 "the solution of {name} is invalid, so copies of it are not detected; run labkit lint {name}"
             ));
         }
+        clusters::require_builds(options, inputs.classes.iter().map(|(lab, _)| lab))?;
         self.prepare_folder()?;
         accept::store(host, options, inputs)?;
+        let key_of = |student: &str| inputs.roster.member_keys.get(student).cloned();
+        decide::store(host, options, &inputs.context, &inputs.new_decisions, key_of)?;
+        for teams in inputs.teams.values() {
+            teams.store().map_err(|error| RunError::Write(options.out.clone().unwrap_or_default(), error))?;
+        }
         let mut marks = inputs.context.previous.as_ref().map(StoredGradebook::marks).unwrap_or_default();
         let mut labs = Vec::new();
         for (lab, class) in &inputs.classes {
@@ -168,11 +175,12 @@ impl Run<'_> {
                     Err(error) => run.write_error = Some(error),
                 }
             }
-            None => self.add_absent(&mut run.merged.class),
+            None => {
+                self.settle(&mut run.merged.class);
+                self.add_absent(&mut run.merged.class);
+            }
         }
-        if !options.is_for_one() {
-            run.show_merged_grades();
-        }
+        run.show_merged_grades(!options.is_for_one());
         Ok(run)
     }
 
@@ -181,7 +189,7 @@ impl Run<'_> {
     fn is_untouched(&self, class: &ClassReport, results: &Results) -> bool {
         let has_work =
             class.submissions.iter().any(GradedSubmission::has_work) || !class.not_reached.is_empty();
-        let is_wanted = self.options.lab.is_some() || self.inputs.rules.sets_points_in(&class.lab);
+        let is_wanted = self.options.lab.is_some() || self.inputs.counts_without_work(&class.lab);
         !has_work && !is_wanted && results.earlier_summary().is_none()
     }
 
@@ -193,8 +201,7 @@ impl Run<'_> {
         class: &ClassReport,
         results: &mut Results,
     ) -> Result<Option<io::Error>, RunError> {
-        let Inputs { roster, rules, .. } = self.inputs;
-        let outdated = match results.outdated(class, roster, rules) {
+        let outdated = match results.outdated(class, self.inputs.roster_of(lab.name()), &self.inputs.rules) {
             Ok(outdated) => outdated,
             Err(error) => return Ok(Some(error)),
         };
@@ -242,6 +249,10 @@ impl Run<'_> {
         marks: &mut Marks,
     ) -> io::Result<()> {
         let merge = results.merge(class, submissions, &self.inputs.roster)?;
+        let affected = self.settle(class);
+        for graded in class.submissions.iter().filter(|graded| affected.contains(&graded.student)) {
+            results.show_decisions(graded)?;
+        }
         self.add_absent(class);
         marks.rename(class, &merge.renamed);
         let lab = &class.lab;
@@ -250,6 +261,12 @@ impl Run<'_> {
             self.host.note(text!("{lab}: grades kept from earlier runs: {kept}"));
         }
         results.summarize(class)
+    }
+
+    /// Completes the questions of a class, and applies the decisions. Returns the students who may have any.
+    fn settle(&self, class: &mut ClassReport) -> BTreeSet<String> {
+        let is_exam = self.inputs.exams.contains(&class.lab);
+        doubts::of_class::settle(class, is_exam, &self.inputs.roster, &self.inputs.context.decisions)
     }
 
     /// Adds a row for each student on the roster who has submitted nothing.

@@ -3,7 +3,7 @@
 //! - [`options`]: what to grade, and how. [`host`]: what the run needs from the program around it. [`error`]: why it ends early.
 //! - [`inputs`]: reads the labs, the downloads, the roster and the policy. [`of_class`]: the policy and the marks of a class.
 //! - [`edited`]: the inputs that are saved during a run. [`folder`]: refuses an output folder with files in the way.
-//! - [`accept`]: stores the instructor's decisions.
+//! - [`accept`] and [`decide`]: store the instructor's decisions. [`teams`]: keeps the teams of each lab.
 //! - [`lab`]: grades each lab. [`workers`]: its pool and its sandboxes. [`summary`]: its results in a sentence.
 //! - [`clusters`]: the real clusters of a lab, and the share of each shard.
 //! - [`course`]: combines the labs with those of earlier runs.
@@ -13,6 +13,7 @@
 mod accept;
 mod clusters;
 mod course;
+mod decide;
 mod edited;
 mod error;
 mod folder;
@@ -24,6 +25,7 @@ mod of_class;
 mod options;
 mod replayer;
 mod summary;
+mod teams;
 mod workers;
 
 pub use course::CourseRun;

@@ -39,6 +39,8 @@ pub struct RunOptions {
     pub accept: Vec<String>,
     /// Each is `LAB/STUDENT`. Requires `out`.
     pub withdraw: Vec<String>,
+    /// Each is `LAB/DOUBT[/STUDENT]=READING`.
+    pub decide: Vec<String>,
 
     pub out: Option<PathBuf>,
     pub resume: bool,

@@ -17,9 +17,10 @@ use labkit_submission_files::sources::{find_sources, student_programs};
 use labkit_submission_files::survey::{Outline, survey};
 use labkit_text::{Language, Text, text};
 
+use crate::class::Form;
+use crate::content::is_forbidden;
 use crate::history::{History, SavedWork, Unreadable};
 use crate::protocol::{Answer, CommandWork, GradeRequest, Origin};
-use crate::results::content::is_forbidden;
 
 const SUBMISSION_FILE: &str = "submission.yaml";
 /// Maximum number of problems in a report.
@@ -68,6 +69,10 @@ pub(super) struct Reader<'a> {
 
 impl Reader<'_> {
     pub fn read(&self) -> Result<Found, ReadError> {
+        if self.request.form == Form::ManifestsBesideSubmission {
+            let found = FoundHomework::find_beside_submission(self.path(), &self.request.beside, self.lab);
+            return self.use_homework(found.ok_or(ReadError::Absent(Text::default()))?);
+        }
         match self.read_any_form() {
             // The student is not to blame if the grader lacks the permission to read a file.
             Err(ReadError::Invalid(problems)) if is_forbidden(self.path(), &self.request.beside) => {
@@ -139,22 +144,26 @@ impl Reader<'_> {
     }
 
     fn read_homework(&self) -> Result<Option<Found>, ReadError> {
-        let Some(found) = FoundHomework::find(self.path(), &self.request.beside, self.lab) else {
-            return Ok(None);
-        };
+        let found = FoundHomework::find(self.path(), &self.request.beside, self.lab);
+        found.map(|found| self.use_homework(found)).transpose()
+    }
+
+    fn use_homework(&self, found: FoundHomework) -> Result<Found, ReadError> {
         let notes = found.notes();
         (self.keep_files)(found.kept);
         if found.homework.submission.steps.is_empty() {
             return Err(ReadError::Invalid(localize(&notes, self.language)));
         }
-        Ok(Some(self.found(found.homework.submission, notes)))
+        Ok(self.found(found.homework.submission, notes))
     }
 
     /// Reads a `submission.yaml` or an export.
     fn read_submission_file(&self) -> Result<Found, ReadError> {
         let lab = self.lab;
-        let files = SubmissionFiles::find_with(self.path(), &self.request.beside, lab.name())
+        let mut all = SubmissionFiles::find_all(self.path(), &self.request.beside, lab.name())
             .map_err(|problem| self.absent_or_invalid(vec![problem.in_language(self.language)]))?;
+        // A kept copy has only the submission that counts.
+        let files = all.swap_remove(self.request.alternative.min(all.len() - 1));
         if let Some(file) = files.read_export()
             && let Some(work) = SavedWork::of_export(&file.content, lab.name()).transpose()
         {

@@ -8,6 +8,7 @@ use labkit_replay::{GradeOptions, Grading, Keep, grade, refused_manifests, summa
 use labkit_reports::report::Report;
 use labkit_text::text;
 
+use crate::doubts::of_replay::Replayed;
 use crate::grade_result::Replay;
 use crate::html::player;
 use crate::limits::{self, Limits};
@@ -54,10 +55,25 @@ pub(super) fn replay(
             most = report.points_max
         ));
     }
+    let is_as_played = is_as_played(lab, submission, &report) && !request.replay_only;
+    let replay = |submission: &Submission, options: &GradeOptions| {
+        renew_cpu_time(limits);
+        grade(lab, submission, options)
+    };
+    let aliases = &request.assignment.aliases;
+    let questions =
+        Replayed { lab, submission, report: &report, aliases, is_as_played, replay: &replay }.questions();
     if !request.full_report {
         report.abridge();
     }
-    Replay { report, notes: Vec::new(), claim, points_as_played, work, picture }
+    Replay { report, notes: Vec::new(), claim, points_as_played, is_as_played, questions, work, picture }
+}
+
+/// Grading tries a program with more seeds than the student's lab, so it can earn less.
+fn is_as_played(lab: &LabFolder, submission: &Submission, report: &Report) -> bool {
+    submission.played.as_ref().is_some_and(|played| played.lab_version == lab.version())
+        && Claim::of(lab, submission).is_none_or(|claim| claim.seed == report.seed)
+        && submission.programs().next().is_none()
 }
 
 /// Returns the objects that the solution leaves in the cluster. They are computed once, because a worker has only

@@ -35,10 +35,18 @@ impl LiveLab {
     }
 }
 
+/// How much the end of an exam can differ between two pulses, which report whole seconds and take time to arrive.
+const CLOCK_SLACK_SECONDS: u64 = 2;
+
 /// Moves the start of the attempt, so that its time ends when the class server's does. This computer's clock may be wrong.
 pub(super) fn set_deadline(live: &LiveLab, seconds_left: u32, minutes: u32) {
     let calendar = live.host.machine().calendar();
     let end = calendar().as_second() + i64::from(seconds_left);
+    // A change after the end would be work that has arrived too late.
+    if seconds_left == 0 && live.session.exam().is_some_and(|(_, left)| left.as_secs() <= CLOCK_SLACK_SECONDS)
+    {
+        return;
+    }
     if let Ok(started) = Timestamp::from_second(end - 60 * i64::from(minutes))
         && live.session.exam().is_some()
     {

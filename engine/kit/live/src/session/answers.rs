@@ -61,9 +61,8 @@ impl Session {
     pub(super) async fn note_time_of_answer(&self, id: &str) {
         let run = &self.inner.run;
         self.inner.recorder.record_answer(id, run.now());
-        for check in self.task().answer_checks().filter(|check| check.id == id) {
-            check.measure_for_answer(run).await;
-        }
+        // The world reports a panic as a bug.
+        let _ = self.task().measure_for_answer(run, id).await;
     }
 
     /// Keeps the answers right that have come true since they were given, because the student now sees them pass.

@@ -37,6 +37,7 @@ impl Session {
         let Effort { hints, mut tries, .. } = self.inner.state.lock().effort.clone();
         for (question, of_question) in &mut tries {
             of_question.counted = self.counted_tries(question);
+            self.inner.run.try_log(question).drop_accepted(&mut of_question.wrong);
         }
         let world = self.cluster().world();
         Played {

@@ -44,6 +44,9 @@ impl Snapshot {
         }
         for (question, tries) in &mut played.tries {
             tries.counted = self.counted_tries(question);
+            if let Some(log) = self.tries.get(question) {
+                log.drop_accepted(&mut tries.wrong);
+            }
         }
         let mut submission =
             Submission { steps, answers: self.answers.clone(), ..Submission::new(&self.lab) };

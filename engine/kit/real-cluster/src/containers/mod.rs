@@ -98,8 +98,18 @@ impl Containers {
     ) -> Result<CommandOutput, PreviewError> {
         match self.exec_in(&container.pod, &container.name, command).await {
             Err(PreviewError::CannotStart(_)) => self.exec_in_probe(container, command).await,
+            Ok(output) if may_not_have_started(&output) && self.lacks_program(container, command).await => {
+                self.exec_in_probe(container, command).await
+            }
             result => result,
         }
+    }
+
+    /// Tells a program that is missing from one that has ended with the same code, by starting it for nothing.
+    async fn lacks_program(&self, container: &PodContainer, command: &[String]) -> bool {
+        let harmless = Vec::from_iter(command.first().cloned().into_iter().chain(["--help".to_owned()]));
+        let output = self.exec_in(&container.pod, &container.name, &harmless).await;
+        output.is_ok_and(|output| may_not_have_started(&output))
     }
 
     /// Returns the value of an environment variable, or `None` if it is not set or the container does not run.
@@ -159,6 +169,11 @@ impl Containers {
         let status = statuses(&pod).find(|status| status.name == container && is_running(status))?;
         Some(ContainerRun { pod_uid: pod.metadata.uid.clone(), restart_count: status.restart_count })
     }
+}
+
+/// Docker reports a program that it cannot start as an exit with a shell's codes for that.
+fn may_not_have_started(output: &CommandOutput) -> bool {
+    matches!(output.code, 126 | 127)
 }
 
 /// Whether one of the pod's own containers is running.

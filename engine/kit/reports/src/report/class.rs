@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::choice::WorkChoice;
+use super::doubt::{Gains, Question, Reading, with_gains};
 use super::source::Source;
 use super::types::{CheckReport, ClusterReport, GapReport, Report, TaskReport, Verdict};
 use super::work::Work;
@@ -58,7 +59,18 @@ pub struct GradedSubmission {
     /// Whether the lab has changed since, and the submission could not be graded again.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_outdated: bool,
-    /// Not a grade while the outcome [is pending](Outcome::is_pending).
+    /// Identifies the work that counts, so that a decision about it lapses if it changes.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub work_digest: String,
+    /// Whether the work has changed since the time in `source` was reported.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_time_outdated: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub questions: Vec<Question>,
+    /// The points of the replay, if a decision has changed `points`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub points_of_replay: Option<u32>,
+    /// Not a grade while it [is pending](GradedSubmission::is_pending).
     pub points: u32,
     pub points_max: u32,
     /// The points with the variants that the student worked on, if the grade is for others and they earn more.
@@ -157,7 +169,7 @@ impl CheckStatistics {
                     let title = check.title.clone();
                     rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
                 }
-                if !graded.outcome.is_pending() {
+                if !graded.is_pending() {
                     rows[index].count(check);
                 }
             }
@@ -200,6 +212,10 @@ impl GradedSubmission {
             failed_replay: None,
             lab_digest: None,
             is_outdated: false,
+            work_digest: String::new(),
+            is_time_outdated: false,
+            questions: Vec::new(),
+            points_of_replay: None,
             points: report.points,
             points_max: report.points_max,
             points_as_played: None,
@@ -221,7 +237,7 @@ impl GradedSubmission {
     }
 
     /// Identifies the student or the group in the download. One student may have several files in it.
-    fn author(&self) -> (&str, Option<&str>) {
+    pub fn author(&self) -> (&str, Option<&str>) {
         match &self.source {
             Some(Source { group: Some(group), .. }) => (group, None),
             Some(source) => (&source.name, source.number.as_deref()),
@@ -239,9 +255,66 @@ impl GradedSubmission {
         self.outcome != Outcome::Absent || self.choice.is_some()
     }
 
+    pub fn has_open_question(&self) -> bool {
+        self.questions.iter().any(Question::is_open)
+    }
+
+    /// Whether the grader has failed, or the instructor has a question to decide.
+    pub fn is_pending(&self) -> bool {
+        self.outcome.is_pending() || self.has_open_question()
+    }
+
     /// The points, or `None` while the grade is pending.
     pub fn earned_points(&self) -> Option<u32> {
-        (!self.outcome.is_pending()).then_some(self.points)
+        (!self.is_pending()).then_some(self.points)
+    }
+
+    /// Gives each question the decision that is stored under its id, and sets the points that follow from them.
+    pub fn decide(&mut self, decision_of: impl Fn(&Question) -> Option<String>) {
+        let mut gains = Gains::new();
+        for question in &mut self.questions {
+            question.decision = decision_of(question);
+            // Two readings that are about one check must not both change its points.
+            gains.extend(question.decided().into_iter().flat_map(|reading| reading.gains.clone()));
+        }
+        let replayed = self.points_of_replay.unwrap_or(self.points);
+        self.points = with_gains(replayed, &gains).min(self.points_max);
+        self.points_of_replay = Some(replayed).filter(|replayed| *replayed != self.points);
+    }
+
+    /// The label of the outcome, or of the wait for a decision.
+    pub fn state(&self, language: Language) -> String {
+        if self.has_open_question() {
+            return text!("waiting for a decision").in_language(language);
+        }
+        self.outcome.word(language)
+    }
+
+    /// Tells a student why there is no grade yet, or what the instructor has decided.
+    pub fn notices(&self) -> Vec<Text> {
+        if self.outcome.is_pending() {
+            return vec![text!("This submission has no score yet. Your instructor must grade it again.")];
+        }
+        self.notices_about(&self.questions)
+    }
+
+    /// Like [`GradedSubmission::notices`], for the questions of a gradebook, which also asks about times.
+    pub fn notices_about(&self, questions: &[Question]) -> Vec<Text> {
+        if questions.iter().any(Question::is_open) {
+            return vec![text!(
+                "This submission has no score yet. It waits for a decision by your instructor."
+            )];
+        }
+        let decided = questions.iter().filter_map(Question::decided);
+        let mut notices: Vec<Text> = decided.map(Reading::notice).collect();
+        if self.points_of_replay.is_some() {
+            notices.push(text!(
+                "With that, the work earns {points}/{most}.",
+                points = self.points,
+                most = self.points_max
+            ));
+        }
+        notices
     }
 
     /// Formats the points for a table, with a dash while the grade is pending.
@@ -282,12 +355,14 @@ impl GradedSubmission {
 
     /// The report for the student, followed by errors during grading or the reasons why there is no grade.
     pub fn to_markdown(&self, report: &Report, language: Language) -> String {
-        let mut out = if self.outcome.is_pending() {
-            let title = escaped(report.title.for_language(language));
-            format!("# {title}\n\n{}\n", pending_notice().for_language(language))
+        let mut out = if self.is_pending() {
+            format!("# {}\n", escaped(report.title.for_language(language)))
         } else {
             report.to_markdown(language)
         };
+        for notice in self.notices() {
+            out += &format!("\n{}\n", escaped(notice.for_language(language)));
+        }
         if self.outcome == Outcome::Graded {
             for problem in &self.problems {
                 out += &format!("\n> {}: {}\n", text!("warning").for_language(language), escaped(problem));
@@ -314,11 +389,6 @@ fn gap_warnings(gaps: &[GapReport]) -> Vec<Text> {
         ));
     }
     warnings
-}
-
-/// Tells a student that a grade is pending.
-pub(super) fn pending_notice() -> Text {
-    text!("This submission has no score yet. Your instructor must grade it again.")
 }
 
 impl Outcome {
@@ -416,7 +486,7 @@ impl ClassReport {
         for graded in &self.submissions {
             let name = escaped(&graded.student);
             let score = format!("{}/{}", graded.points_or_dash(), graded.points_max);
-            let outcome = graded.outcome.word(language);
+            let outcome = graded.state(language);
             table += &format!("| {name} | {score} | {outcome} | {} |\n", remarks(graded, language));
         }
         table

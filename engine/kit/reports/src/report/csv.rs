@@ -75,9 +75,9 @@ impl ClassReport {
             Column::new("points", |graded| Some(graded.earned_points()?.to_string())),
             Column::new("points_max", |graded| Some(graded.points_max.to_string())),
             Column::new("percent", percent_cell),
-            Column::new("outcome", |graded| Some(graded.outcome.word(Language::En))),
+            Column::new("outcome", |graded| Some(graded.state(Language::En))),
             Column::new("self_reported", |graded| {
-                (!graded.outcome.is_pending()).then(|| graded.self_reported.to_string())
+                (!graded.is_pending()).then(|| graded.self_reported.to_string())
             }),
             Column::new("seed", move |graded| Some(consumer.format_seed(graded.seed))),
         ];
@@ -113,7 +113,7 @@ fn percent_cell(graded: &GradedSubmission) -> Option<String> {
 
 /// Formats the points for the check with the id `task/check`, if it was evaluated.
 fn check_cell(graded: &GradedSubmission, id: &str) -> Option<String> {
-    if graded.outcome.is_pending() {
+    if graded.is_pending() {
         return None;
     }
     let (_, check) = graded.checks().find(|(task, check)| check.qualified_id(task) == id)?;

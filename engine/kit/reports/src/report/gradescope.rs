@@ -5,7 +5,7 @@ use labkit_work::Release;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use super::class::{ClassReport, GradedSubmission, Outcome, pending_notice};
+use super::class::{ClassReport, GradedSubmission, Outcome};
 use super::types::{CheckReport, Verdict};
 
 /// The width at which the finding of a check is wrapped.
@@ -124,10 +124,8 @@ impl GradedSubmission {
 
     /// Returns the text above the tests: why there is no grade, and the warnings.
     fn gradescope_output(&self, language: Language) -> String {
-        let mut lines = Vec::new();
-        if self.outcome.is_pending() {
-            lines.push(pending_notice().in_language(language));
-        }
+        let mut lines: Vec<String> =
+            self.notices().iter().map(|notice| notice.in_language(language)).collect();
         if self.outcome != Outcome::Graded {
             lines.push(self.outcome.word(language));
         }

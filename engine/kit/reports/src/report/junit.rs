@@ -49,8 +49,10 @@ impl ClassReport {
 }
 
 fn student_suite(lab: &str, graded: &GradedSubmission) -> String {
-    let checks = if graded.outcome.is_pending() { Vec::new() } else { graded.checks().collect() };
-    let problems = if graded.outcome == Outcome::Graded { &[] } else { graded.problems.as_slice() };
+    let checks = if graded.is_pending() { Vec::new() } else { graded.checks().collect() };
+    let mut problems = if graded.outcome == Outcome::Graded { Vec::new() } else { graded.problems.clone() };
+    let open = graded.questions.iter().filter(|question| question.is_open());
+    problems.extend(open.map(|question| question.doubt.question().en));
     let count = |wanted| checks.iter().filter(|(_, check)| check.verdict == wanted).count();
     let name = escaped(&format!("{lab}/{}", graded.student));
     let errors = problems.len();
@@ -66,8 +68,8 @@ fn student_suite(lab: &str, graded: &GradedSubmission) -> String {
     for (task, check) in &checks {
         out.push_str(&check_case(&class_name, task, check));
     }
-    for problem in problems {
-        out.push_str(&error_case(&class_name, &graded.outcome.word(Language::En), problem));
+    for problem in &problems {
+        out.push_str(&error_case(&class_name, &graded.state(Language::En), problem));
     }
     out.push_str(&system_out(graded.notes(Language::En)));
     out.push_str("</testsuite>\n");

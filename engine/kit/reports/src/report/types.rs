@@ -1,5 +1,7 @@
 //! The content of a report. It is plain data, which `labkit grade` writes as JSON.
 
+use std::collections::BTreeSet;
+
 use labkit_cluster::TimelineEntry;
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
@@ -52,11 +54,21 @@ pub struct Report {
 
 /// A real cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct ClusterReport {
     /// Its context in the kubeconfig.
     pub context: String,
     /// The version of its API server, such as `v1.34.3`.
     pub version: String,
+    /// What its nodes have said about the images that they could not pull.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub failed_pulls: BTreeSet<String>,
+}
+
+impl ClusterReport {
+    pub fn new(context: &str, version: String) -> ClusterReport {
+        ClusterReport { context: context.to_owned(), version, failed_pulls: BTreeSet::new() }
+    }
 }
 
 impl std::fmt::Display for ClusterReport {
@@ -163,7 +175,7 @@ pub enum Unconfirmed {
 
 impl CheckReport {
     /// Returns the id that is unique in the lab: `task/check`.
-    pub(crate) fn qualified_id(&self, task: &str) -> String {
+    pub fn qualified_id(&self, task: &str) -> String {
         format!("{task}/{}", self.id)
     }
 

@@ -90,6 +90,9 @@ pub trait LabCluster: Debug + Send + Sync {
     /// Whether the pod with this uid has just restarted a container, perhaps too quickly for a check to see it unready.
     fn has_just_restarted(&self, uid: &str) -> bool;
 
+    /// Makes [`LabCluster::has_just_restarted`] look back this far, or with `None` as far as usual.
+    fn count_restarts_within(&self, time: Option<Duration>);
+
     /// Returns the named or the default container of each matching pod that has a node, sorted by pod.
     fn find_containers(
         &self,

@@ -101,6 +101,8 @@ impl LabCluster for Cluster {
         false
     }
 
+    fn count_restarts_within(&self, _: Option<Duration>) {}
+
     fn find_containers(
         &self,
         namespace: &str,

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::Run;
+use crate::answer_key;
 
 /// The verdicts on the answers to one question. The answers are normalized, so another spelling is the same answer.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -54,6 +55,11 @@ impl TryLog {
     pub fn count(&self, except: Option<&str>) -> u32 {
         let others = self.rejected.iter().filter(|answer| Some(answer.as_str()) != except).count();
         self.recorded.saturating_add(u32::try_from(others).unwrap_or(u32::MAX))
+    }
+
+    /// Removes from a list of wrong answers those that have cost no try.
+    pub fn drop_accepted(&self, wrong: &mut Vec<String>) {
+        wrong.retain(|answer| !self.accepted.contains(&answer_key(&answer.as_str().into())));
     }
 
     /// Adds the verdicts from another run of the same lab.

@@ -1,0 +1,123 @@
+//! Stores which reading the instructor has chosen for each question.
+//!
+//! The decisions about a class are in its folder, so that every gradebook of the class follows them, including the wall's.
+//! An output folder has those of its own runs.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::{fs, io};
+
+use labkit_files::{Access, replace};
+use labkit_reports::report::{Doubt, Question};
+
+use crate::result_paths::DECISIONS_IN_RESULTS;
+use crate::stored::{lock, read_json};
+
+/// The file in the folder of a class.
+pub const DECISIONS: &str = "decisions.json";
+
+/// The ids of the chosen readings, by the ids of their questions.
+type Chosen = BTreeMap<String, String>;
+
+/// All decisions that a run follows.
+#[derive(Debug, Default)]
+pub struct Decisions {
+    chosen: Chosen,
+    /// For a run without an output folder, which has listed no questions and stores nothing.
+    for_this_run: Vec<Decision>,
+}
+
+/// A value of `--decide`.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Decision {
+    pub lab: String,
+    pub doubt: Doubt,
+    /// `None` for all students.
+    pub student: Option<String>,
+    pub reading: String,
+}
+
+impl Decision {
+    pub const FORM: &str = "LAB/DOUBT[/STUDENT]=READING";
+
+    pub fn parse(value: &str) -> Option<Decision> {
+        let (about, reading) = value.rsplit_once('=')?;
+        let mut parts = about.splitn(3, '/');
+        let (lab, name) = (parts.next()?, parts.next()?);
+        Some(Decision {
+            lab: lab.to_owned(),
+            doubt: Doubt::ALL.into_iter().find(|doubt| doubt.name().eq_ignore_ascii_case(name))?,
+            student: parts.next().map(str::to_owned),
+            reading: reading.to_lowercase(),
+        })
+    }
+
+    pub(crate) fn is_about(&self, lab: &str, student: &str, question: &Question) -> bool {
+        self.lab == lab
+            && self.doubt == question.doubt
+            && self.student.as_ref().is_none_or(|id| id == student)
+    }
+}
+
+impl Decisions {
+    /// A damaged file is an error, because ignoring it would take grades back.
+    pub(crate) fn read(out: Option<&Path>, class: Option<&Path>) -> io::Result<Decisions> {
+        let files = [out.map(|out| out.join(DECISIONS_IN_RESULTS)), class.map(|class| class.join(DECISIONS))];
+        let mut chosen = Chosen::new();
+        for file in files.iter().flatten() {
+            chosen.extend(read_json::<Chosen>(file)?.unwrap_or_default());
+        }
+        Ok(Decisions { chosen, for_this_run: Vec::new() })
+    }
+
+    /// Returns the id of the reading that is chosen for a student's question.
+    pub(crate) fn about(&self, lab: &str, student: &str, question: &Question) -> Option<String> {
+        let given = self.for_this_run.iter().rfind(|decision| decision.is_about(lab, student, question));
+        given.map(|decision| &decision.reading).or(self.chosen.get(&question.id)).cloned()
+    }
+
+    pub(crate) fn choose(&mut self, question: &Question, reading: &str) {
+        self.chosen.insert(question.id.clone(), reading.to_owned());
+    }
+
+    pub(crate) fn add_for_this_run(&mut self, decision: Decision) {
+        self.for_this_run.push(decision);
+    }
+
+    /// Stores all decisions in an output folder.
+    pub(crate) fn store_in_results(&self, out: &Path) -> io::Result<()> {
+        if self.chosen.is_empty() {
+            return Ok(());
+        }
+        fs::create_dir_all(out)?;
+        add_to(&out.join(DECISIONS_IN_RESULTS), self.chosen.clone())
+    }
+
+    /// Adds pairs of a question's and a reading's id to the decisions of a class.
+    pub fn add_to_class(class: &Path, chosen: impl IntoIterator<Item = (String, String)>) -> io::Result<()> {
+        let _lock = lock(class, "decisions")?;
+        add_to(&class.join(DECISIONS), chosen.into_iter().collect())
+    }
+}
+
+fn add_to(file: &Path, new: Chosen) -> io::Result<()> {
+    let before: Chosen = read_json(file)?.unwrap_or_default();
+    let after: Chosen = before.clone().into_iter().chain(new).collect();
+    if after == before {
+        return Ok(());
+    }
+    replace(file, serde_json::to_vec_pretty(&after)?, Access::Private)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_decision_is_about_all_students_unless_it_names_one() {
+        let student = |value| Decision::parse(value).map(|decision| decision.student);
+        assert_eq!(student("exam/later-attempt=zero"), Some(None));
+        assert_eq!(student("exam/later-attempt/a/b=c=zero"), Some(Some("a/b=c".to_owned())));
+        assert_eq!([student("exam/later=zero"), student("exam/later-attempt")], [None, None]);
+    }
+}

@@ -1,0 +1,52 @@
+//! Finds the questions that keep a grade from being certain, and stores the instructor's decisions. The list of all doubts is
+//! [`Doubt`].
+//!
+//! - [`of_replay`]: those that take another replay, in a worker. [`of_work`]: those that one report shows.
+//! - [`of_class`]: those that depend on the class, and the decisions about all. [`rivals`]: submissions of unknown order.
+//! - [`decisions`]: the file of the decisions. The gradebook asks about times and deadlines itself.
+//!
+//! Invariant: a student's stored report has no decision, so deciding replays nothing.
+
+mod decisions;
+pub(crate) mod of_class;
+pub(crate) mod of_replay;
+pub(crate) mod of_work;
+pub(crate) mod rivals;
+
+use labkit_reports::report::{CheckReport, Doubt, Gains, GradedSubmission, Report};
+use labkit_roster::Roster;
+use labkit_text::Text;
+
+pub use decisions::{DECISIONS, Decision, Decisions};
+
+/// Returns the id of a question about a piece of work. The members of a team share it.
+pub(crate) fn question_id(lab: &str, doubt: Doubt, graded: &GradedSubmission, roster: &Roster) -> String {
+    let team = graded.source.as_ref().and_then(|source| source.group.as_ref());
+    // The instructor can correct the ID of a class's member.
+    let author = team.or(roster.member_keys.get(&graded.student)).unwrap_or(&graded.student);
+    doubt.question_id(lab, &[author, &graded.work_digest])
+}
+
+/// Returns what each check gains if it has the points that `points_of` returns.
+fn gains<'a>(
+    checks: impl Iterator<Item = (&'a str, &'a CheckReport)>,
+    points_of: impl Fn(&str, &CheckReport) -> u32,
+) -> Gains {
+    let gain = |(task, check): (&str, &CheckReport)| {
+        (check.qualified_id(task), i64::from(points_of(task, check)) - i64::from(check.points))
+    };
+    checks.map(gain).filter(|(_, gain)| *gain != 0).collect()
+}
+
+/// Returns what each check gains in another replay of the same lab.
+fn gains_in(report: &Report, other: &Report) -> Gains {
+    gains(report.checks(), |task, check| {
+        let mut checks = other.checks();
+        checks.find(|(id, same)| *id == task && same.id == check.id).map_or(0, |(_, same)| same.points)
+    })
+}
+
+/// Names the checks that a reading changes.
+fn changed_checks(gains: &Gains) -> Text {
+    Text::plain(Vec::from_iter(gains.keys().map(String::as_str)).join(", "))
+}
