@@ -6,6 +6,7 @@ import { formatDuration } from "../lab/clock.js";
 import { button, openDialog } from "../lab/controls.js";
 import { choice, labelled, MINUTE_MS, nameList, numberInput, timeInput, timeOf, withId } from "./fields.js";
 import { form, formatTime, redraw } from "./parts.js";
+import { changeTerms } from "./preview.js";
 import { byName } from "./staff.js";
 
 /** @import { Sitting, WallExam } from "./protocol" */
@@ -50,7 +51,7 @@ export function manageExam(staff) {
   const { name: lab = "", title, exam } = staff.lab ?? {};
   if (!exam) return;
   /** @param {string | null} opens @param {string | null} closes */
-  const schedule = (opens, closes) => staff.post("exam", { lab, opens, closes }).then(() => dialog.close());
+  const schedule = (opens, closes) => changeTerms(staff, "exam", { lab, opens, closes }).then(() => dialog.close());
   const edit = (/** @type {Sitting | undefined} */ sitting) => {
     dialog.close();
     editSitting(staff, lab, exam, sitting);
@@ -112,11 +113,14 @@ function audience(staff, { sections, students }) {
   return nameList([...sections.map((name) => t("Section {name}", { name })), ...named.sort(byName)]);
 }
 
-/** @param {Staff} staff @param {string} lab @param {WallExam} exam @param {Sitting} [sitting] */
-function editSitting(staff, lab, exam, sitting) {
+/**
+ * @param {Staff} staff @param {string} lab @param {WallExam} exam @param {Sitting} [sitting]
+ * @param {string[]} [keys] The students of a new sitting.
+ */
+export function editSitting(staff, lab, exam, sitting, keys) {
   const students = staff.wall.students.toSorted((one, other) => byName(one.name, other.name));
   const sections = [...new Set(students.flatMap(({ sections }) => sections))].sort(byName);
-  const chosen = { sections: new Set(sitting?.sections), students: new Set(sitting?.students) };
+  const chosen = { sections: new Set(sitting?.sections), students: new Set(sitting?.students ?? keys) };
   const list = element("div", { class: "class-row class-chosen" });
   const draw = () => {
     /** @param {Set<string>} set @param {string} value @param {string} text */
@@ -151,7 +155,7 @@ function editSitting(staff, lab, exam, sitting) {
   const save = async (opens, closes, who = { sections: [...chosen.sections], students: [...chosen.students] }) => {
     if (!opens) throw new Error(t("Enter when the sitting opens."));
     const end = closes ?? iso(Date.parse(opens) + exam.minutes * MINUTE_MS);
-    await staff.post("sitting", { lab, sitting: { id: sitting?.id ?? 0, opens, closes: end, ...who } });
+    await changeTerms(staff, "sitting", { lab, sitting: { id: sitting?.id ?? 0, opens, closes: end, ...who } });
     dialog.close();
   };
   const dialog = openDialog(

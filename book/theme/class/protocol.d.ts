@@ -79,6 +79,12 @@ export type ReleaseRequest = { lab: string; isReleased: boolean };
 /** `POST staff/settle` */
 export type SettleRequest = { ids: Array<string>; isSettled: boolean };
 
+/** `POST staff/decide` */
+export type DecideRequest = { questions: Array<string>; reading: string };
+
+/** `POST staff/preview`: another request of the staff, which is only tried. */
+export type PreviewRequest = { path: string; body: unknown };
+
 /** `POST staff/accept`. Without a version, it withdraws the decision. */
 export type AcceptRequest = { key: string; lab: string; version?: string | null };
 
@@ -344,7 +350,14 @@ export type Question = {
 };
 
 /** An item in the reply to `POST staff/answers`. */
-export type WrittenAnswer = { key: string; text: string; students: Array<Named>; marking: Marking };
+export type WrittenAnswer = {
+  key: string;
+  text: string;
+  students: Array<Named>;
+  marking: Marking;
+  /** The mark for an answer that the student has replaced with this one. */
+  earlier: Marking | null;
+};
 
 /** A student in a list. One who is no member has no key. */
 export type Named = { key: string | null; id: string; name: string };
@@ -420,7 +433,31 @@ export type ToReview = {
 };
 
 /** What resolves a concern, apart from an override. */
-export type Remedy = { kind: "mark" } | { kind: "accept"; version: string } | { kind: "withdraw" };
+export type Remedy = { kind: "mark" } | { kind: "accept"; version: string } | { kind: "withdraw" } | {
+  kind: "decide";
+  doubt: Doubt;
+  /** The id of the question. */
+  question: string;
+  detail: Text;
+  pointsMax: number;
+  readings: Array<Reading>;
+  decision: string | null;
+};
+
+/** Everything that can keep a grade from being certain, apart from a failure of the grader. */
+export type Doubt = "two-submissions" | "unknown-time" | "no-deadline" | "later-attempt" | "outside-exam" | "shared-variants" | "reported-value" | "uncounted-tries" | "earlier-edition" | "unconfirmed-claim" | "program-not-run" | "image-not-pulled" | "search-limit";
+
+/** A possible answer to a [`Question`]. */
+export type Reading = {
+  /** The word that chooses it on the command line. */
+  id: string;
+  label: Text;
+  /** The points of the checks if only this question is decided. `None` if it changes only the total. */
+  points: number | null;
+};
+
+/** An item in the reply to `POST staff/preview`. */
+export type ChangedGrade = { student: Named; lab: string; before: Cell; after: Cell };
 
 /** The reply to `POST staff/policy`. */
 export type PolicyView = {
@@ -464,6 +501,8 @@ export type StaffCalls = {
   changes: { request: Empty; reply: Array<RecordedChange> };
   reviews: { request: Empty; reply: Array<ToReview> };
   settle: { request: SettleRequest; reply: Empty };
+  decide: { request: DecideRequest; reply: Empty };
+  preview: { request: PreviewRequest; reply: Array<ChangedGrade> };
   accept: { request: AcceptRequest; reply: Empty };
   policy: { request: Empty; reply: PolicyView };
   penalty: { request: PenaltyRequest; reply: Empty };

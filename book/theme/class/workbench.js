@@ -34,6 +34,8 @@ export class ClassControls {
   #pulse;
   /** @type {HTMLElement | null | undefined} */
   #otherComputer;
+  /** @type {HTMLElement | null | undefined} */
+  #releasedGrade;
 
   /**
    * @param {import("../lab/session.js").Session} session @param {import("../lab/notices.js").Notices} notices
@@ -143,6 +145,14 @@ export class ClassControls {
     if (this.#pulse === status.pulse) return;
     this.#pulse = status.pulse;
     this.#setDeadline();
+    this.#warnOfReleasedGrade();
+  }
+
+  #warnOfReleasedGrade() {
+    if (!status.pulse?.released.includes(this.#lab)) return;
+    this.#releasedGrade ??= this.#notices.show(
+      t("This lab is already graded. If you change a written answer, its points and its comment are withdrawn until it is marked again."),
+    );
   }
 
   /** @param {import("./outbox.js").State} state @param {string} problem */

@@ -84,7 +84,7 @@ class Card {
   #state = element("p", { role: "status" });
 
   /** @param {Staff} staff @param {Question} question @param {WrittenAnswer} answer */
-  constructor(staff, question, { key, text, marking }) {
+  constructor(staff, question, { key, text, marking, earlier }) {
     this.#staff = staff;
     this.#question = question;
     this.#key = key;
@@ -97,7 +97,11 @@ class Card {
       labelled(t("Comment"), this.#comment),
       this.#state,
     );
-    this.element = element("li", {}, element("div", {}, this.#names, element("blockquote", {}, text)), fields);
+    const replaced = earlier
+      ? t("It replaces an answer with {points} points. {comment}", { points: earlier.points ?? "–", comment: earlier.comment })
+      : "";
+    const answer = element("div", {}, this.#names, element("blockquote", {}, text), element("small", {}, replaced));
+    this.element = element("li", {}, answer, fields);
     fields.addEventListener("input", () => {
       this.#isEdited = true;
     });

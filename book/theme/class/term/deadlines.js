@@ -6,6 +6,7 @@ import { button, openDialog } from "../../lab/controls.js";
 import { statusOf } from "../api.js";
 import { choice, labelled, numberInput, numberOf, TIME_ZONE, timeInput, timeOf, withId } from "../fields.js";
 import { form, formatTime, setText, showFailure } from "../parts.js";
+import { changeTerms } from "../preview.js";
 import { byName } from "../staff.js";
 import { showGrade } from "./grade.js";
 import { rowButton, Table, timeCell, toolbar } from "./table.js";
@@ -113,7 +114,7 @@ function editTerms(staff, { name: lab, terms }) {
   const [due, weight] = [timeInput(terms.due), numberInput(terms.weight, { placeholder: "1" })];
   const lookUp = async () => (await staff.ask("policy", {})).labs.find(({ name }) => name === lab)?.terms ?? terms;
   openEditor(staff.titleOf(lab), [labelled(t("Deadline"), due), labelled(t("Weight"), weight)], terms, lookUp, (seen) =>
-    staff.post("deadline", { lab, seen, terms: { due: timeOf(due), weight: numberOf(weight) }, timeZone: TIME_ZONE }),
+    changeTerms(staff, "deadline", { lab, seen, terms: { due: timeOf(due), weight: numberOf(weight) }, timeZone: TIME_ZONE }),
   );
 }
 
@@ -133,7 +134,7 @@ async function editPenalty(staff) {
     const percentPerDay = numberOf(perDay);
     const penalty =
       percentPerDay === null ? null : { percentPerDay, percentMax: numberOf(most), graceMinutes: numberOf(grace) ?? 0 };
-    return staff.post("penalty", { seen, penalty });
+    return changeTerms(staff, "penalty", { seen, penalty });
   });
 }
 

@@ -4,9 +4,11 @@ import { t } from "../../book/messages.js";
 import { element } from "../../book/page.js";
 import { button, openDialog } from "../../lab/controls.js";
 import { statusOf } from "../api.js";
+import { editSitting } from "../exam-times.js";
 import { describeFeedback } from "../feedback.js";
 import { choice, labelled, numberInput, numberOf, TIME_ZONE, timeInput, timeOf, withId } from "../fields.js";
 import { form } from "../parts.js";
+import { changeTerms } from "../preview.js";
 
 /** @import { Exception, Named } from "../protocol" */
 /** @import { Staff } from "../staff.js" */
@@ -22,11 +24,16 @@ export async function showGrade(staff, student, lab, suggested = "") {
   // A lab that nobody has worked on is not in the gradebook yet.
   const noFeedback = (/** @type {unknown} */ error) => (statusOf(error) === 404 ? undefined : Promise.reject(error));
   const [current, feedback] = await Promise.all([lookUp(), staff.ask("feedback", { key, lab }).catch(noFeedback)]);
-  const fields = exceptionFields(current.exception, current.pointsMax, suggested);
+  const exam = staff.wall.labs.find(({ name }) => name === lab)?.exam;
+  const addSitting = () => exam && editSitting(staff, lab, exam, undefined, [key]);
+  // Only a sitting opens an exam. An extension would count work that has arrived too late.
+  if (exam && suggested === "due") return addSitting();
+  const offersExtension = !exam || Boolean(current.exception?.due);
+  const fields = exceptionFields(current.exception, current.pointsMax, suggested, offersExtension);
   let seen = current.exception;
   const save = async () => {
     try {
-      await staff.post("override", { key, lab, seen, exception: fields.read(), timeZone: TIME_ZONE });
+      await changeTerms(staff, "override", { key, lab, seen, exception: fields.read(), timeZone: TIME_ZONE }, key);
     } catch (error) {
       if (statusOf(error) === 409) seen = (await lookUp()).exception;
       throw error;
@@ -38,19 +45,28 @@ export async function showGrade(staff, student, lab, suggested = "") {
     `${withId(student)}: ${staff.titleOf(lab)}`,
     form(fields.elements, t("Save"), save),
     feedback ? describeFeedback(feedback) : element("div"),
-    element("p", {}, hasWork ? button(t("Open a copy of the cluster"), () => staff.openCopy(key, lab)) : ""),
+    element(
+      "p",
+      { class: "term-actions" },
+      hasWork ? button(t("Open a copy of the cluster"), () => staff.openCopy(key, lab)) : "",
+      exam ? button(t("Add a sitting or a make-up…"), addSitting) : "",
+    ),
   );
   dialog.classList.add("class-wide", "term-grade");
 }
 
-/** @param {Exception | null} exception @param {number | undefined} pointsMax @param {string} suggested */
-function exceptionFields(exception, pointsMax, suggested) {
+/**
+ * @param {Exception | null} exception @param {number | undefined} pointsMax @param {string} suggested
+ * @param {boolean} offersExtension
+ */
+function exceptionFields(exception, pointsMax, suggested, offersExtension) {
   const kind = choice(t("Override"), [
     ["", t("None")],
     ["due", t("Extension")],
     ["points", t("Set the points")],
     ["excused", t("Excused")],
   ]);
+  if (!offersExtension) kind.querySelector("[value=due]")?.remove();
   kind.value = suggested;
   if (exception) kind.value = exception.excused ? "excused" : exception.points === null ? "due" : "points";
   const due = timeInput(exception?.due ?? null, { required: "" });

@@ -8,7 +8,7 @@ import { showFailure } from "../parts.js";
 import { showGrade } from "./grade.js";
 import { rowButton, Table, toolbar } from "./table.js";
 
-/** @import { ToReview } from "../protocol" */
+/** @import { Remedy, ToReview } from "../protocol" */
 /** @import { Staff } from "../staff.js" */
 
 /** @param {Staff} staff @returns {import("./pages.js").Page} */
@@ -26,28 +26,54 @@ export function reviewsPage(staff) {
     );
     table.show(
       () => [t("Student"), t("Lab"), t("Reason"), t("Decision")],
-      entries.map((entry) => row(staff, entry)),
+      entries.map((entry) => row(staff, entry, entries)),
     );
   };
   return { element: element("div", {}, toolbar(table.search, settled), table.element), load };
 }
 
-/** @param {Staff} staff @param {ToReview} entry @returns {import("./table.js").Row} */
-function row(staff, entry) {
+/** @param {Staff} staff @param {ToReview} entry @param {ToReview[]} all @returns {import("./table.js").Row} */
+function row(staff, entry, all) {
+  const question = entry.remedy?.kind === "decide" ? entry.remedy : undefined;
   const names = entry.students.map(withId);
   const lab = staff.titleOf(entry.lab);
-  const reason = localized(entry.reason).replace(/^./, (letter) => letter.toUpperCase());
+  const reason = capitalized(localized(entry.reason));
   const remark = () => (entry.affectsGrade ? "" : element("span", { class: "badge" }, t("Remark")));
   return {
     text: [...names, lab, reason].join(" "),
     cells: () => [
       nameList(names),
       lab,
-      element("span", {}, remark(), " ", ...prose(reason)),
-      element("div", { class: "term-actions" }, ...actions(staff, entry)),
+      element("span", {}, remark(), " ", ...prose(reason), element("small", {}, question ? localized(question.detail) : "")),
+      question ? choices(staff, entry, question, all) : element("div", { class: "term-actions" }, ...actions(staff, entry)),
     ],
   };
 }
+
+/**
+ * Offers each reading of a question with the points that it gives, for this entry or for all with the same doubt.
+ * @param {Staff} staff @param {ToReview} entry @param {Extract<Remedy, { kind: "decide" }>} remedy @param {ToReview[]} all
+ */
+function choices(staff, { lab, isSettled }, { doubt, question, readings, decision, pointsMax }, all) {
+  const lines = readings.map(({ id: reading, label, points }) => {
+    /** @param {string} text @param {string[]} questions */
+    const choose = (text, questions) =>
+      rowButton(`${question} ${reading} ${questions.length}`, text, () => staff.post("decide", { questions, reading }).catch(showFailure), "small");
+    const alike = all.flatMap(({ lab: other, remedy }) =>
+      other === lab && remedy?.kind === "decide" && remedy.doubt === doubt && remedy.readings.some(({ id }) => id === reading)
+        ? remedy.question
+        : [],
+    );
+    const one = choose(`${capitalized(localized(label))}${points === null ? "" : `: ${points}/${pointsMax}`}`, [question]);
+    if (isSettled) one.ariaPressed = String(reading === decision);
+    const forAll = alike.length > 1 && !isSettled ? choose(t("For all {count}", { count: alike.length }), alike) : "";
+    return element("div", { class: "term-actions" }, one, forAll);
+  });
+  return element("div", { class: "term-readings" }, ...lines);
+}
+
+/** @param {string} text */
+const capitalized = (text) => text.replace(/^./, (letter) => letter.toUpperCase());
 
 /** @param {Staff} staff @param {ToReview} entry */
 function actions(staff, { id, lab, students, remedy, isSettled }) {

@@ -5,6 +5,7 @@ import { element } from "../../book/page.js";
 import { button, openDialog } from "../../lab/controls.js";
 import { choice, labelled, numberInput, withId } from "../fields.js";
 import { form, linkField } from "../parts.js";
+import { changeTerms } from "../preview.js";
 import { byName } from "../staff.js";
 
 /** @import { CorrectRequest, Person } from "../protocol" */
@@ -80,7 +81,7 @@ export async function manageStudent(staff, key) {
     );
   const minutes = numberInput(person.extraMinutes, { step: "1", max: "10080", required: "" });
   const giveTime = async () => {
-    await staff.post("extra", { key, minutes: minutes.valueAsNumber });
+    await changeTerms(staff, "extra", { key, minutes: minutes.valueAsNumber });
     result.replaceChildren(
       element("p", { class: "notice" }, t("Extra time: {minutes} min", { minutes: minutes.value })),
     );

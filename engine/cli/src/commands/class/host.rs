@@ -72,11 +72,10 @@ impl Host for ClassHost {
         self.screen.warn(warning);
     }
 
-    fn grade(&self, language: Language) -> Result<(), Text> {
+    fn grade(&self, folder: &Folder, language: Language) -> Result<(), Text> {
         if !self.has_work() {
             return Ok(());
         }
-        let folder = &self.books.folder;
         let mut command = self.books.labkit.with_course();
         command.args(["--lang", language.code(), "grade", "--for-wall", "--resume"]);
         command.arg("--all").arg(folder.path()).arg("--out").arg(folder.gradebook());

@@ -56,6 +56,8 @@ const ROUTES: &[(&str, &str)] = &[
     ("POST staff/changes", INSTRUCTOR),
     ("POST staff/reviews", INSTRUCTOR),
     ("POST staff/settle", INSTRUCTOR),
+    ("POST staff/decide", INSTRUCTOR),
+    ("POST staff/preview", INSTRUCTOR),
     ("POST staff/accept", INSTRUCTOR),
     ("POST staff/policy", INSTRUCTOR),
     ("POST staff/penalty", INSTRUCTOR),

@@ -262,3 +262,45 @@ fn a_make_up_opens_an_exam_only_for_its_students() {
         page.body
     );
 }
+
+#[test]
+fn the_wall_shows_whose_grades_a_change_would_change_and_changes_nothing() {
+    let term = Term::start("");
+    let gradebook = term.gradebook();
+    let policy = term.home.read("class/grading.yaml");
+    let exception = json!({"due": "2999-01-01T00:00:00Z", "excused": false});
+    let extension =
+        json!({"key": term.key("1001"), "lab": "secret", "exception": exception, "timeZone": "UTC"});
+    let changed = term.order("preview", json!({"path": "override", "body": extension}));
+    let [change] = &changed.as_array().unwrap()[..] else { panic!("{changed}") };
+    assert_eq!([&change["student"]["id"], &change["lab"]], ["1001", "secret"]);
+    assert_eq!([&change["before"]["score"], &change["after"]["score"]], [8.0, 10.0]);
+    assert_eq!((term.gradebook(), term.home.read("class/grading.yaml")), (gradebook, policy));
+    assert_eq!(term.status("preview", json!({"path": "announce", "body": {"text": "Hello"}})), 404);
+}
+
+#[test]
+fn a_doubt_is_decided_on_the_wall_for_every_gradebook() {
+    let term = Term::start("");
+    let head = "apiVersion: labkit.dev/v1\nkind: GradingPolicy\n";
+    let labs = "labs: {keys: {weight: 0}, essay: {weight: 0}, secret: {weight: 0}}\n";
+    term.home.write("class/grading.yaml", [head, labs].concat());
+    let mut question = Value::Null;
+    wait_for("the wall asks about the lab without a deadline", || {
+        let reviews = term.order("reviews", json!({}));
+        let is_asked =
+            |review: &&Value| review["lab"] == "note" && review["remedy"]["doubt"] == "no-deadline";
+        question = reviews
+            .as_array()
+            .unwrap()
+            .iter()
+            .find(is_asked)
+            .map_or(Value::Null, |review| review["remedy"]["question"].clone());
+        !question.is_null()
+    });
+    term.has_grades(&["0104: ,,,,,", "1001: 10,,,10,9,", "1002: 9,,6,10,10,80", "1003: 10,,10,,,50"]);
+    assert_eq!(term.status("decide", json!({"questions": [question], "reading": "late"})), 409);
+    term.order("decide", json!({"questions": [question], "reading": "not-due"}));
+    term.has_grades(&["0104: ,,,,,0", "1001: 10,,,10,9,90", "1002: 9,,6,10,10,80", "1003: 10,,10,,,50"]);
+    assert!(term.order("changes", json!({})).to_string().contains("the lab is not due yet"));
+}

@@ -20,7 +20,7 @@ pub(super) fn run(room: &Room) -> ! {
         let turn = room.grader.wait_for_turn(pause);
         let start = Instant::now();
         let read = || Overview::read(&room.folder.gradebook()).map_err(|error| Text::of_io_error(&error));
-        let result = room.host.grade(turn.language).and_then(|()| read());
+        let result = room.host.grade(&room.folder, turn.language).and_then(|()| read());
         pause = (PAUSE_FACTOR * start.elapsed()).max(if result.is_ok() { PAUSE_MIN } else { RETRY_PAUSE });
         let problem = |why: &Text| text!("the gradebook is out of date, because grading has failed: {why}");
         room.set_problem(Subject::Grading, result.as_ref().err().map(problem));

@@ -2,10 +2,11 @@
 //! atomically, so a copy of the folder is a backup.
 //!
 //! - `settings`: `class.json`. `members`: the students and their links. `sources`: the roster and the policy.
-//! - `changes`: who has changed what.
+//! - `changes`: who has changed what. `scratch`: a copy to try a change in.
 
 mod changes;
 mod members;
+mod scratch;
 mod settings;
 mod sources;
 
@@ -15,7 +16,7 @@ use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use labkit_files::{Conflict, is_temporary};
-use labkit_grader::class_folder::{GRADEBOOK, LINKS, MARKS, SETTINGS, SETTINGS_COPY, WORK};
+use labkit_grader::class_folder::{DECISIONS, GRADEBOOK, LINKS, MARKS, SETTINGS, SETTINGS_COPY, WORK};
 
 pub use changes::{Author, Change};
 pub(crate) use settings::{Assistant, Settings};
@@ -38,7 +39,7 @@ impl Folder {
         if [SETTINGS, SETTINGS_COPY, SERVER_LOCK].iter().any(|name| path.join(name).exists()) {
             return Vec::new();
         }
-        let files = [LINKS, MARKS, changes::CHANGES].map(|name| path.join(name));
+        let files = [LINKS, MARKS, DECISIONS, changes::CHANGES].map(|name| path.join(name));
         files.into_iter().filter(|file| file.symlink_metadata().is_ok()).map(Conflict::Foreign).collect()
     }
 
@@ -82,6 +83,8 @@ impl Folder {
             for entry in fs::read_dir(folder)?.flatten() {
                 if is_temporary(&entry.path()) {
                     fs::remove_file(entry.path())?;
+                } else if entry.file_name().to_string_lossy().starts_with(scratch::SCRATCH) {
+                    fs::remove_dir_all(entry.path())?;
                 }
             }
         }

@@ -176,6 +176,29 @@ pub(crate) struct SettleRequest {
     pub is_settled: bool,
 }
 
+/// `POST staff/decide`
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct DecideRequest {
+    pub questions: Vec<String>,
+    pub reading: String,
+}
+
+/// `POST staff/preview`: another request of the staff, which is only tried.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct PreviewRequest {
+    pub path: String,
+    pub body: serde_json::Value,
+}
+
+/// An item in the reply to `POST staff/preview`.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct ChangedGrade {
+    pub student: Named,
+    pub lab: String,
+    pub before: Cell,
+    pub after: Cell,
+}
+
 /// `POST staff/accept`. Without a version, it withdraws the decision.
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct AcceptRequest {
@@ -210,6 +233,8 @@ pub(crate) struct WrittenAnswer {
     pub text: String,
     pub students: Vec<Named>,
     pub marking: Marking,
+    /// The mark for an answer that the student has replaced with this one.
+    pub earlier: Option<Marking>,
 }
 
 /// `POST staff/mark`

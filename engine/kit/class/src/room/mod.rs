@@ -46,14 +46,30 @@ pub trait Host: Send + Sync {
     /// Shows a warning to the instructor.
     fn warn(&self, warning: Text);
 
-    /// Brings the folder's gradebook up to date.
-    fn grade(&self, language: Language) -> Result<(), Text>;
+    /// Brings a folder's gradebook up to date.
+    fn grade(&self, folder: &Folder, language: Language) -> Result<(), Text>;
 
     /// If the course has changed or a lab has been released since the last call, builds the books and returns the course.
     fn changed_course(&self) -> Option<Result<Course, Text>>;
 }
 
+/// The host of a room that only tries a change.
+struct NoHost;
+
+impl Host for NoHost {
+    fn warn(&self, _: Text) {}
+
+    fn grade(&self, _: &Folder, _: Language) -> Result<(), Text> {
+        Ok(())
+    }
+
+    fn changed_course(&self) -> Option<Result<Course, Text>> {
+        None
+    }
+}
+
 /// The course of a class, as its books were built last.
+#[derive(Clone)]
 pub struct Course {
     pub title: Text,
     /// It changes whenever the students' copy of the course does.
@@ -172,6 +188,11 @@ impl Room {
             room.host.warn(warning);
         }
         Ok(room)
+    }
+
+    /// Opens a copy of this class, which nobody serves.
+    pub(crate) fn in_folder(&self, copy: Folder, language: Language) -> io::Result<Room> {
+        Room::open(copy, Box::new(NoHost), Course::clone(&self.course()), &self.settings().url, language)
     }
 
     pub fn wall_link(&self) -> String {

@@ -49,6 +49,7 @@ pub(super) fn of_question(
         text: answer.text.clone(),
         students: answer.students.iter().map(|id| names.by_id(id)).collect(),
         marking: sheet.get(&answer.key),
+        earlier: answer.earlier.clone(),
     };
     Ok(answers.map(shown).collect())
 }

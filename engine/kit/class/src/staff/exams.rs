@@ -46,7 +46,7 @@ pub(super) fn give_extra_time(staff: &Staff<'_>, request: ExtraTimeRequest) -> R
         return Err(Refusal::invalid(text!("Extra time can be at most {EXTRA_MINUTES_MAX} minutes.")));
     }
     staff.change_member(&request.key, |member| {
-        member.extra_minutes = request.minutes;
+        member.set_extra_minutes(request.minutes, Timestamp::now());
         Ok(())
     })
 }

@@ -3,7 +3,7 @@
 //! - `wall`: the live view. `lecture`: announcements, hands and the QR code. `exams`: sittings and extra time.
 //! - `people`: the students and the roster. `assistants`: their links.
 //! - `grades`: the gradebook and its files. `reviews` and `answers`: what needs a person. `deadlines`: the policy.
-//! - `findings`: the students with the same finding.
+//! - `findings`: the students with the same finding. `preview`: the grades that a request would change.
 //! - `names`: finds the members that a gradebook or a policy refers to.
 
 mod answers;
@@ -15,6 +15,7 @@ mod grades;
 mod lecture;
 mod names;
 mod people;
+mod preview;
 mod reviews;
 mod wall;
 
@@ -81,6 +82,8 @@ pub(crate) fn calls() -> Vec<Call> {
         call("changes", InstructorOnly, grades::changes),
         call("reviews", InstructorOnly, reviews::list),
         call("settle", InstructorOnly, reviews::settle),
+        call("decide", InstructorOnly, reviews::decide),
+        call("preview", InstructorOnly, preview::changed_grades),
         call("accept", InstructorOnly, reviews::accept),
         call("policy", InstructorOnly, deadlines::view),
         call("penalty", InstructorOnly, deadlines::set_penalty),

@@ -1,11 +1,11 @@
 //! The list "To review", and the decisions that take an entry off it.
 
-use labkit_grader::{Acceptance, Concern, Remedy};
+use labkit_grader::{Acceptance, Concern, Decisions, Remedy};
 use labkit_text::text;
 
 use super::Staff;
 use super::names::Names;
-use crate::protocol::{AcceptRequest, Empty, SettleRequest, ToReview};
+use crate::protocol::{AcceptRequest, DecideRequest, Empty, SettleRequest, ToReview};
 use crate::refusal::Refusal;
 
 pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<Vec<ToReview>, Refusal> {
@@ -18,7 +18,7 @@ pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<Vec<ToReview>, Refusal
         reason: concern.reason.clone(),
         affects_grade: concern.affects_grade,
         remedy: concern.remedy.clone(),
-        is_settled: settings.settled.contains(&concern.id()),
+        is_settled: concern.is_settled(&settings.settled),
     };
     Ok(staff.room.grader.overview().concerns.iter().map(entry).collect())
 }
@@ -48,6 +48,31 @@ pub(super) fn settle(staff: &Staff<'_>, request: SettleRequest) -> Result<Empty,
             staff.room.record(staff.change(what.clone()).of_student(&key).in_lab(lab));
         }
     }
+    Ok(Empty {})
+}
+
+/// Chooses one reading for questions that the last run has listed.
+pub(super) fn decide(staff: &Staff<'_>, request: DecideRequest) -> Result<Empty, Refusal> {
+    let overview = staff.room.grader.overview();
+    let names = Names::read(staff.room)?;
+    let mut changes = Vec::new();
+    for id in &request.questions {
+        let (concern, reading) = overview
+            .concerns
+            .iter()
+            .find_map(|concern| match &concern.remedy {
+                Some(Remedy::Decide { question, readings, .. }) if question == id => {
+                    Some((concern, readings.iter().find(|reading| reading.id == request.reading)?))
+                }
+                _ => None,
+            })
+            .ok_or_else(outdated)?;
+        let keys = concern.students.iter().filter_map(|id| names.by_id(id).key);
+        changes.extend(keys.map(|key| staff.change(reading.for_log()).of_student(&key).in_lab(&concern.lab)));
+    }
+    let chosen = request.questions.into_iter().map(|question| (question, request.reading.clone()));
+    Decisions::add_to_class(staff.room.folder.path(), chosen)?;
+    changes.into_iter().for_each(|change| staff.room.record(change));
     Ok(Empty {})
 }
 

@@ -124,7 +124,7 @@ impl Staff<'_> {
         let open = overview
             .concerns
             .iter()
-            .filter(|concern| concern.affects_grade && !settings.settled.contains(&concern.id()));
+            .filter(|concern| concern.affects_grade && !concern.is_settled(&settings.settled));
         // The grader reports damaged marks.
         let questions = answers::questions(self, Empty {}).unwrap_or_default();
         let to_review = if self.is_instructor() { open.count() } else { 0 };
