@@ -3,84 +3,12 @@
 
 use std::fs;
 
-use labkit_work::{Cause, Cursor, HomeFiles, Journal, JournalHeader, Receipt, Work};
 use serde_json::{Value, json};
 
 use crate::home::{CommandOutput, Home};
+use crate::recorded_work::{EXAM_END, LATE, ON_TIME, Student, enroll};
 
-const ON_TIME: &str = "2020-03-01T10:00:00Z";
-const LATE: &str = "2020-03-01T12:10:00Z";
-const EXAM_END: &str = "2020-03-01T12:00:00Z";
 const GRADE_CLASS: &str = "grade --all fall --out out --resume";
-
-/// A student's work on their computer, and its copy on the class server.
-struct Student {
-    work: Work,
-    cursor: Cursor,
-    received: Work,
-    snapshot: Value,
-}
-
-impl Student {
-    fn new(lab: &str) -> Student {
-        let work = Work::new(lab);
-        let mut snapshot = json!({
-            "lab": lab, "digest": 0, "seed": 1, "chance": 7_000_000, "atMs": 900, "tasks": [0], "ends": [null],
-            "steps": [], "answers": {}, "done": {}, "failed": [], "hints": [], "faults": 0,
-        });
-        if lab == "quiz" {
-            snapshot["exam"] = json!({"attempt": 1, "started": ON_TIME, "minutes": 120});
-        }
-        Student { cursor: work.open("laptop").unwrap(), received: work.clone(), work, snapshot }
-    }
-
-    fn put(&mut self, key: &str, claimed: u32, time: &str) -> &mut Student {
-        self.etcdctl(&format!("put {key} 1"), claimed, time)
-    }
-
-    fn etcdctl(&mut self, command: &str, claimed: u32, time: &str) -> &mut Student {
-        let steps = self.snapshot["steps"].as_array_mut().unwrap();
-        steps.push(json!({"atMs": 100 * steps.len(), "task": 0, "step": {"etcdctl": command}}));
-        self.save(Cause::Command(command.to_owned()), claimed, time)
-    }
-
-    fn answer(&mut self, text: &str, claimed: u32, time: &str) -> &mut Student {
-        self.snapshot["answers"]["why"] = text.into();
-        self.save(Cause::Command(text.to_owned()), claimed, time)
-    }
-
-    fn reset(&mut self, time: &str) -> &mut Student {
-        let chance = self.snapshot["chance"].as_u64().unwrap() + 1;
-        self.snapshot = Student::new(self.work.lab()).snapshot;
-        self.snapshot["chance"] = chance.into();
-        self.save(Cause::Reset, 0, time)
-    }
-
-    fn save(&mut self, cause: Cause, claimed: u32, time: &str) -> &mut Student {
-        let journal = Journal {
-            header: JournalHeader::default(),
-            snapshot: &self.snapshot,
-            files: HomeFiles::default(),
-        };
-        let changes = self.work.record(&mut self.cursor, &journal, cause, claimed).unwrap();
-        let due = self.snapshot.get("exam").map(|_| EXAM_END.parse().unwrap());
-        let receipt = Receipt { received: time.parse().unwrap(), due };
-        self.received.receive(changes.to_text().as_bytes(), receipt).unwrap();
-        self
-    }
-
-    fn send(&self, home: &Home, id: &str) {
-        enroll(home, id, 0);
-        home.write(
-            &format!("fall/work/{id:0>16}/{}.work.jsonl", self.work.lab()),
-            self.received.lines().to_text(),
-        );
-    }
-
-    fn export(&self) -> String {
-        self.work.export(self.work.latest().unwrap(), None).unwrap()
-    }
-}
 
 fn class() -> Home {
     let home = Home::with_samples("0.1.0-f5be279c/class");
@@ -91,11 +19,6 @@ fn class() -> Home {
     fs::create_dir(home.path().join("nothing")).unwrap();
     write_policy(&home, 50, "");
     home
-}
-
-fn enroll(home: &Home, id: &str, extra_minutes: u32) {
-    let enrollment = json!({"student": {"id": id, "name": id, "number": id, "enrollment": "listed"}, "token": format!("{id:0>16}secret"), "extraMinutes": extra_minutes});
-    home.write(&format!("fall/work/{id:0>16}/student.json"), enrollment.to_string());
 }
 
 fn write_policy(home: &Home, penalty_percent: u32, overrides: &str) {
