@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
@@ -15,12 +15,13 @@ export const COURSE = resolve("tests/browser/class");
 export const tokenOf = (link) => link.split("=")[1];
 
 /**
- * Without a roster, the class is a workshop.
- * @param {{ roster?: string, course?: string, engine?: string | null }} [options]
+ * Without a roster, the class is a workshop. With `from`, it continues a copy of that class's folder.
+ * @param {{ roster?: string, course?: string, engine?: string | null, from?: string }} [options]
  */
-export async function serveClass({ roster, course = COURSE, engine = ENGINE } = {}) {
+export async function serveClass({ roster, course = COURSE, engine = ENGINE, from } = {}) {
   const home = await mkdtemp(join(tmpdir(), "labkit-"));
   const folder = join(home, "class");
+  if (from) await cp(from, folder, { recursive: true });
   const words = ["class", "serve", folder, "--course", course, "--listen", "127.0.0.1:0"];
   if (engine) words.push("--engine", engine);
   if (roster) await writeFile(join(home, "roster.csv"), roster);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { appendFile, cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { launch } from "./browser.js";
 import { COURSE, serveClass } from "./class-server.js";
@@ -128,6 +128,32 @@ test("a term runs from the roster to a released grade and a make-up", async (con
   await look(student, "feedback");
   const { exams } = JSON.parse(await room.ask(await room.linkOf("id2"), "POST", "pulse", {}));
   assert.deepEqual(exams, [], "the make-up is only for its students");
+});
+
+test("the wall settles a doubt for all labs, and shows what a deadline would change", async (context) => {
+  const sample = resolve("engine/cli/tests/samples/0.1.0-f5be279c/class");
+  const room = await serveClass({ course: join(sample, "labs"), from: join(sample, "class"), engine: null });
+  context.after(room.close);
+  const staff = await open(room.wall);
+  await staff.press(/^To review/);
+  await staff.sees(".term-reviews", "The lab has no deadline.");
+  await look(staff, "doubts");
+  await staff.page.getByRole("button", { name: "For all 3" }).first().click();
+  await staff.page.getByText("The lab has no deadline.").first().waitFor({ state: "detached" });
+  const gradebook = () => room.ask(room.wall, "GET", "staff/file?name=gradebook.csv");
+  const before = await gradebook();
+  assert.match(before, /^1002,.*,75,/m);
+
+  await staff.press("Deadlines");
+  await staff.page.getByRole("row", { name: "The keys" }).getByRole("button").click();
+  await staff.page.getByLabel("Deadline", { exact: true }).fill("2020-03-01T23:59");
+  await staff.press("Save");
+  await staff.sees("dialog:last-of-type", /This changes 3 grades.*1002.*9 → 4\.5/s);
+  await look(staff, "preview");
+  assert.equal(await gradebook(), before);
+  await staff.press("Change the grades");
+  await staff.sees(".term-table", "2020");
+  assert.match(await gradebook(), /^1002,.*,4\.5,/m);
 });
 
 test("the wall reports a conflict, excuses and drops students, and records the changes", THOROUGH, async (context) => {

@@ -217,6 +217,7 @@ const DIRECT_WRITERS: &[&str] = &[
     "kit/book/src/disk.rs",
     "kit/book/src/playable.rs",
     "kit/book/src/site.rs",
+    "kit/class/src/folder/scratch.rs",
     "kit/grader/src/commit_time.rs",
     "kit/grader/src/sandbox/command.rs",
     "kit/grader/src/sandbox/mod.rs",

@@ -59,8 +59,9 @@ function choices(staff, { lab, isSettled }, { doubt, question, readings, decisio
     /** @param {string} text @param {string[]} questions */
     const choose = (text, questions) =>
       rowButton(`${question} ${reading} ${questions.length}`, text, () => staff.post("decide", { questions, reading }).catch(showFailure), "small");
+    // A reading without points is about a whole lab, so the others are in other labs.
     const alike = all.flatMap(({ lab: other, remedy }) =>
-      other === lab && remedy?.kind === "decide" && remedy.doubt === doubt && remedy.readings.some(({ id }) => id === reading)
+      (other === lab || points === null) && remedy?.kind === "decide" && remedy.doubt === doubt && remedy.readings.some(({ id }) => id === reading)
         ? remedy.question
         : [],
     );

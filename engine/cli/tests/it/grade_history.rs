@@ -37,11 +37,27 @@ fn grade_uploads(folder: &str) -> String {
     format!("grade --all {folder} --roster roster.csv --policy fall/grading.yaml --out out --resume")
 }
 
-/// Returns the row of the student 1001, from the score on.
+/// Returns the score and the notes of the student 1001 in the only lab that has work.
 fn grade_row(home: &Home) -> String {
-    let gradebook = home.read("out/gradebook.csv");
-    let row = gradebook.lines().find(|row| row.starts_with("1001,")).unwrap();
-    row.splitn(5, ',').last().unwrap().to_owned()
+    let gradebook: Value = serde_json::from_str(&home.read("out/gradebook.json")).unwrap();
+    let row = gradebook["students"].as_array().unwrap().iter().find(|row| row["student"]["id"] == "1001");
+    let score = row.unwrap()["grades"].as_array().unwrap().iter().find_map(|grade| grade["score"].as_f64());
+    let table = home.read("out/gradebook.csv");
+    let line = table.lines().find(|line| line.starts_with("1001,")).unwrap();
+    let notes = line.splitn(6 + gradebook["labs"].as_array().unwrap().len(), ',').last().unwrap();
+    let notes = notes.trim_matches('"').split("; ").filter(|note| !note.ends_with(": not submitted"));
+    format!(
+        "{},{}",
+        score.map(|score| score.to_string()).unwrap_or_default(),
+        Vec::from_iter(notes).join("; ")
+    )
+}
+
+/// Grades the files in `uploads/`, which have no time, and decides on that.
+#[track_caller]
+fn check_uploads(home: &Home, reading: &str, score: &str) {
+    check(home, &grade_uploads("uploads"), "").out_has(&["The time of the submission is unknown"]);
+    check(home, &format!("{} --decide unknown-time={reading}", grade_uploads("uploads")), score);
 }
 
 /// Runs a command, and checks the score of the student 1001.
@@ -80,7 +96,7 @@ fn late_practice_does_not_make_finished_work_late() {
     write_policy(&home, 0, "");
     Student::new("keys").put("a", 9, ON_TIME).reset(LATE).put("a", 9, LATE).send(&home, "1001");
     check(&home, GRADE_CLASS, "9");
-    assert_eq!(grade_row(&home), "9,90,");
+    assert_eq!(grade_row(&home), "9,");
 }
 
 #[test]
@@ -110,7 +126,8 @@ fn work_after_an_exam_counts_only_if_it_is_accepted_or_the_time_is_extended() {
     let accepted = check(&home, &listed(&first, "--accept"), "9");
     check(&home, &listed(&accepted, "--withdraw"), "");
     enroll(&home, "1001", 15);
-    check(&home, GRADE_CLASS, "9").out_has(&["this work arrived after the exam"]);
+    check(&home, GRADE_CLASS, "9");
+    assert!(home.read("out/quiz/reports/1001.md").contains("this work arrived after the exam"));
     enroll(&home, "1001", 5);
     check(&home, GRADE_CLASS, "");
     write_policy(&home, 50, "{student: 1001, lab: quiz, due: 2020-03-01 12:10}");
@@ -137,7 +154,7 @@ fn an_export_earns_its_best_version_whatever_its_receipts_say() {
     export["history"] = student.received.lines().to_text().into();
     home.write("uploads/keys/1001_LATE_7_8_keys.labkit.json", export.to_string());
     home.write("roster.csv", "id,name\n1001,1001\n");
-    check(&home, &grade_uploads("uploads"), "4.5");
+    check_uploads(&home, "late", "4.5");
     let report = home.json(&["run", "keys", "--submission", "uploads/keys/1001_LATE_7_8_keys.labkit.json"]);
     assert_eq!(report["points"], 9);
 }
@@ -147,7 +164,7 @@ fn receipts_do_not_count_outside_the_folder_of_a_class() {
     let home = class();
     let records = Student::new("keys").put("a", 9, LATE).received.lines().to_text();
     home.write("uploads/1001/keys.work.jsonl", records);
-    check(&home, &grade_uploads("uploads"), "9").err_has(&["without a time"]);
+    check_uploads(&home, "on-time", "9");
 }
 
 #[test]
@@ -164,7 +181,7 @@ fn a_separate_file_counts_until_the_work_in_the_class_is_better() {
     student.put("b", 1, LATE).send(&home, "1001");
     check(&home, GRADE_CLASS, "0.5");
     home.write("uploads/1001/keys.labkit.json", Student::new("keys").put("a", 9, ON_TIME).export());
-    check(&home, &grade_uploads("uploads"), "9");
+    check_uploads(&home, "on-time", "9");
     check(&home, GRADE_CLASS, "9").out_has(&["a separately submitted file counts"]);
     check(&home, GRADE_CLASS, "9");
     student.put("a", 10, LATE).send(&home, "1001");
@@ -175,12 +192,27 @@ fn a_separate_file_counts_until_the_work_in_the_class_is_better() {
 }
 
 #[test]
+fn a_separate_file_that_was_late_does_not_displace_better_work() {
+    let home = class();
+    Student::new("keys").put("a", 9, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "9");
+    home.write(
+        "uploads/1001/keys.labkit.json",
+        Student::new("keys").put("a", 9, ON_TIME).put("b", 10, ON_TIME).export(),
+    );
+    check(&home, &grade_uploads("uploads"), "");
+    check(&home, GRADE_CLASS, "");
+    check(&home, &format!("{GRADE_CLASS} --decide unknown-time=late"), "9")
+        .out_has(&["earns more points (10)"]);
+}
+
+#[test]
 fn a_damaged_time_of_upload_or_list_of_members_is_reported() {
     let home = class();
     Student::new("keys").put("b", 1, LATE).send(&home, "1001");
     check(&home, GRADE_CLASS, "0.5");
     home.write("uploads/1001/keys.labkit.json", Student::new("keys").put("a", 9, ON_TIME).export());
-    check(&home, &grade_uploads("uploads"), "9");
+    check_uploads(&home, "on-time", "9");
     check(&home, GRADE_CLASS, "9");
     for file in [".uploads/1001.json", "reports/.members"] {
         let damaged = home.write(&format!("out/keys/{file}"), "{");
@@ -260,7 +292,7 @@ fn an_older_separate_file_replaces_no_written_answer() {
     );
     student.answer("quorum", 9, ON_TIME).send(&home, "1001");
     mark_quorum(&home);
-    check(&home, &grade_uploads("uploads"), "");
+    check_uploads(&home, "on-time", "");
     check(&home, GRADE_CLASS, "13");
 }
 
@@ -286,7 +318,7 @@ fn a_replay_that_differs_from_the_live_run_is_listed() {
 }
 
 #[test]
-fn a_replay_of_an_exam_that_differs_is_listed_whatever_it_earns() {
+fn a_replay_of_an_exam_that_differs_is_listed_unless_it_has_full_marks() {
     let home = class();
     let mut student = Student::new("quiz");
     let step = json!({"etcdctl": "put a 1 --lease 1234"});
@@ -295,10 +327,10 @@ fn a_replay_of_an_exam_that_differs_is_listed_whatever_it_earns() {
     let listed = ["To review", "--lease"];
     check(&home, GRADE_CLASS, "1").out_has(&listed);
     check(&home, GRADE_CLASS, "1").out_has(&listed);
-    student.put("a", 0, ON_TIME).send(&home, "1001");
-    check(&home, GRADE_CLASS, "10").out_has(&listed);
     home.write("uploads/1001/quiz.labkit.json", student.export());
     run(&home, "grade quiz uploads").out_has(&listed);
+    student.put("a", 0, ON_TIME).send(&home, "1001");
+    assert!(!check(&home, GRADE_CLASS, "10").out.contains("To review"));
 }
 
 /// The work has another grading digest than the lab, and claims nothing.
@@ -345,7 +377,7 @@ fn a_damaged_file_in_a_class_is_no_zero_and_lowers_no_grade() {
         home.write(file, content);
         fs::remove_dir_all(home.path().join("out")).unwrap();
         run(&home, GRADE_CLASS).exits_with(1);
-        assert_eq!(grade_row(&home), ",,keys: not graded yet");
+        assert_eq!(grade_row(&home), ",keys: not graded yet");
     }
 }
 
@@ -358,7 +390,7 @@ fn damage_leaves_a_first_grade_open_until_the_records_are_back() {
     let damaged = home.read(file).replace("put c", "put ?");
     home.write(file, &damaged);
     run(&home, GRADE_CLASS).exits_with(1);
-    assert_eq!(grade_row(&home), ",,keys: not graded yet");
+    assert_eq!(grade_row(&home), ",keys: not graded yet");
 
     // The server has rewritten the file for another computer.
     home.write(&format!("{file}.damaged"), damaged);

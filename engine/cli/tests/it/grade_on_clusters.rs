@@ -180,12 +180,16 @@ fn each_submission_runs_its_own_build() {
     assert!(!home.path().join("bo").exists());
     let builds = home.read("builds");
     let tags = std::collections::BTreeSet::from_iter(builds.lines());
-    assert_eq!(tags.len(), 4, "the broken one twice, the solution, and ana: {builds}");
+    assert_eq!(
+        tags.len(),
+        6,
+        "the broken one twice, the solution after it and for two controls, and ana: {builds}"
+    );
 
     download("true");
     clusters.run(&grade).exits_with(1).err_has(&["1 resubmitted"]);
     check_grades(&home, &[("$(touch bo)", "graded", 1)]);
-    assert_eq!(home.read("builds").lines().count(), 5);
+    assert_eq!(home.read("builds").lines().count(), 8);
 }
 
 #[test]

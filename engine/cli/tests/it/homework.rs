@@ -158,7 +158,8 @@ fn a_class_varies_the_values_and_its_summary_names_refusals_and_stand_ins_once()
     let graded = home
         .run(&["grade", "./menu", "class", "--out", "out"])
         .exits_with(0)
-        .out_has(&["warning for 5 submissions: some images", "(1 of 2 submissions)"]);
+        .out_has(&["warning for 5 submissions: some images"]);
+    assert!(!graded.out.contains("most frequent"), "a refused file is not missing work: {}", graded.out);
     assert!(!graded.out.contains("stand-in"), "{}", graded.out);
     let of_kim = home.read("out/reports/kim.md");
     assert!(of_kim.contains("All checks passed") && of_kim.contains("kim/menu is not simulated"), "{of_kim}");

@@ -214,7 +214,7 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
     let kim = crate::class::row(&graded, "kim");
     assert_eq!((&kim["points"], kim.get("warnings")), (&3.into(), None), "{kim:#}");
     let lee = crate::class::row(&graded, "lee");
-    assert!(lee["warnings"].to_string().contains("does not come from the exam handout"), "{lee:#}");
+    assert_eq!((&lee["isPending"], &lee["questions"][0]["doubt"]), (&true.into(), &"outside-exam".into()));
 }
 
 /// Returns a home folder in which kim has begun an exam and stopped it, and the files of that work.

@@ -18,6 +18,9 @@ const RATINGS_MAX: usize = 5_000;
 /// The most partial choices that are rated to find the clearest findings among choices with the same points.
 const RATINGS_FOR_FINDINGS_MAX: usize = 1_000;
 
+/// The most choices that are tried to show that a goal cannot pass.
+const CHOICES_FOR_GOAL_MAX: usize = 1_000;
+
 /// The most choices for which trials run.
 const TRIED_CHOICES_MAX: usize = 8;
 
@@ -175,7 +178,8 @@ impl<'a> Search<'a> {
             return (self.candidates.iter().map(|numbers| numbers.first().copied()).collect(), true);
         }
         self.best = None;
-        let is_certain = self.minimize(Objective::Points, RATINGS_MAX).await;
+        let is_certain =
+            self.minimize(Objective::Points, RATINGS_MAX).await || self.loses_only_hopeless_goals().await;
         self.minimize(Objective::Findings, RATINGS_FOR_FINDINGS_MAX).await;
         let (_, assignment) = self.best.take().expect("the first branch is followed to its end");
         (assignment, is_certain)
@@ -188,6 +192,56 @@ impl<'a> Search<'a> {
         let least = self.rate(&[]).await;
         self.explore(least).await;
         self.ratings_left > 0 || !self.beats_best(least)
+    }
+
+    /// Whether no objects pass any goal that the best assignment loses. This proves it to be the best without trying the
+    /// orders of all other aliases.
+    async fn loses_only_hopeless_goals(&mut self) -> bool {
+        let Some((_, best)) = self.best.clone() else { return false };
+        let (prospects, _) = self.prospects(&best).await;
+        for (goal, prospect) in prospects.into_iter().enumerate() {
+            if prospect != Prospect::Passes && self.may_pass(goal).await {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Whether any objects meet the conditions of a goal and of those before it, or there are too many to try.
+    async fn may_pass(&mut self, goal: usize) -> bool {
+        let mut needed = BTreeSet::from([goal]);
+        let mut conditions = Vec::new();
+        // A goal names only earlier ones in its `after`.
+        while let Some(index) = needed.pop_last() {
+            needed.extend(&self.goals[index].after);
+            conditions.extend((0..self.goals[index].conditions.len()).map(|condition| (index, condition)));
+        }
+        let aliases: BTreeSet<usize> =
+            conditions.iter().flat_map(|index| self.condition(*index).aliases.iter().copied()).collect();
+        let mut choices = vec![BTreeMap::new()];
+        for alias in aliases {
+            let candidates = &self.candidates[alias];
+            if choices.len() * candidates.len() > CHOICES_FOR_GOAL_MAX {
+                return true;
+            }
+            let extend = |chosen: BTreeMap<usize, usize>| {
+                candidates
+                    .iter()
+                    .map(move |object| chosen.clone().into_iter().chain([(alias, *object)]).collect())
+            };
+            choices = choices.into_iter().flat_map(extend).collect();
+        }
+        for chosen in choices {
+            let mut passes = true;
+            for index in conditions.iter().rev() {
+                let objects = self.condition(*index).aliases.iter().map(|alias| chosen[alias]).collect();
+                passes = passes && self.fit(*index, objects).await == Fit::Holds;
+            }
+            if passes {
+                return true;
+            }
+        }
+        false
     }
 
     /// Tries all assignments, which cost at least `least`. It keeps a stack of its own, because a task can have many aliases.

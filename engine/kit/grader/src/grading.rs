@@ -135,7 +135,17 @@ fn store(
     assessment: Assessment,
     kept: Option<&Kept>,
 ) -> (GradedSubmission, Option<io::Error>) {
-    let Assessment { result, source, choice, failed_replay, divergence, warnings, question, .. } = assessment;
+    let Assessment {
+        result,
+        source,
+        choice,
+        failed_replay,
+        divergence,
+        warnings,
+        question,
+        upload_digest,
+        ..
+    } = assessment;
     let mut questions = Vec::from_iter(question);
     let mut picture = None;
     let mut claim = None;
@@ -173,8 +183,11 @@ fn store(
         GradedSubmission { source, lab_digest, points_as_played, work, choice, failed_replay, ..graded };
     graded.divergence = divergence.or(graded.divergence);
     graded.warnings.extend(warnings);
-    let version = graded.choice.as_ref().and_then(|choice| choice.version).map(|version| version.to_string());
-    graded.work_digest = version.or_else(|| kept.map(|kept| zip_digest(&kept.zip()))).unwrap_or_default();
+    // A class's history grows, so only the version that counts identifies the work.
+    let version =
+        graded.choice.as_ref().and_then(|choice| choice.version).filter(|_| submitted.is_of_class());
+    let of_class = upload_digest.or(version.map(|version| version.to_string()));
+    graded.work_digest = of_class.or_else(|| kept.map(|kept| zip_digest(&kept.zip()))).unwrap_or_default();
     if !graded.outcome.is_pending() {
         questions.extend(doubts::of_work::questions(&lab.lab, &graded));
         graded.questions = questions;

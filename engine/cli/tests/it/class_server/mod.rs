@@ -257,6 +257,14 @@ fn an_exam_opens_only_in_its_time_and_only_for_a_valid_link() {
         [&ara, &bomi].map(|token| server.save(token, &work(Some("1")))["isLate"].take()),
         [true, false]
     );
+    // The sample is practice, so it counts only by a decision.
+    assert!(
+        server.send(&staff, "GET staff/gradebook.csv", "").body.contains("secret: waiting for a decision")
+    );
+    let review = server.ask(&staff, "POST staff/reviews", "{}")[0].take();
+    assert_eq!(review["remedy"]["doubt"], "outside-exam");
+    let decision = json!({"questions": [review["remedy"]["question"]], "reading": "count"});
+    server.ask(&staff, "POST staff/decide", &decision.to_string());
     let gradebook = server.send(&staff, "GET staff/gradebook.csv", "").body;
     assert!(
         gradebook.contains("1001,<b>Ara</b>,,,10,100,") && gradebook.contains("1002,Bomi,,,0,0,"),

@@ -17,6 +17,17 @@ impl Term {
         Term { home, server }
     }
 
+    /// Decides that missing work counts as zero in the labs without a deadline.
+    fn with_zeros(self) -> Term {
+        self.gradebook();
+        let reviews = self.order("reviews", json!({}));
+        let remedies = reviews.as_array().unwrap().iter().map(|review| &review["remedy"]);
+        let open =
+            remedies.filter(|remedy| remedy["doubt"] == "no-deadline").map(|remedy| &remedy["question"]);
+        self.order("decide", json!({"questions": Vec::from_iter(open), "reading": "zero"}));
+        self
+    }
+
     #[track_caller]
     pub fn order(&self, path: &str, body: Value) -> Value {
         self.server.ask(&self.server.token("wall"), &format!("POST staff/{path}"), &body.to_string())
@@ -67,7 +78,7 @@ fn the_wall_groups_the_students_by_their_findings() {
 
 #[test]
 fn students_stay_themselves_through_corrections_drops_and_merges() {
-    let term = Term::start("--roster roster.csv");
+    let term = Term::start("--roster roster.csv").with_zeros();
     let (one, two, three) = ["1001", "1002", "1003"].map(|id| token_of(&term.home, id)).into();
     term.order("override", json!({"key": &one[..16], "lab": "essay", "exception": {"points": 12, "excused": false}, "timeZone": "UTC"}));
     term.has_grades(&[
@@ -120,7 +131,7 @@ fn students_stay_themselves_through_corrections_drops_and_merges() {
 
 #[test]
 fn grades_and_overrides_stay_with_their_students_when_numbers_change_hands() {
-    let term = Term::start("--roster roster.csv");
+    let term = Term::start("--roster roster.csv").with_zeros();
     term.order("override", json!({"key": term.key("1001"), "lab": "essay", "exception": {"points": 12, "excused": false}, "timeZone": "UTC"}));
     term.has_grades(&[
         "0104: ,,,,,0",
@@ -153,7 +164,7 @@ fn grades_and_overrides_stay_with_their_students_when_numbers_change_hands() {
 
 #[test]
 fn the_wall_and_the_files_change_one_policy_and_one_set_of_marks() {
-    let term = Term::start("");
+    let term = Term::start("").with_zeros();
     let policy = term.home.read("class/grading.yaml") + "# The end\n";
     term.home.write("class/grading.yaml", policy.replace("weight: 2", "weight: two"));
     wait_for("the mistake is on the wall", || term.wall()["problems"].to_string().contains("grading.yaml:7"));
@@ -282,25 +293,16 @@ fn the_wall_shows_whose_grades_a_change_would_change_and_changes_nothing() {
 #[test]
 fn a_doubt_is_decided_on_the_wall_for_every_gradebook() {
     let term = Term::start("");
-    let head = "apiVersion: labkit.dev/v1\nkind: GradingPolicy\n";
-    let labs = "labs: {keys: {weight: 0}, essay: {weight: 0}, secret: {weight: 0}}\n";
-    term.home.write("class/grading.yaml", [head, labs].concat());
-    let mut question = Value::Null;
-    wait_for("the wall asks about the lab without a deadline", || {
-        let reviews = term.order("reviews", json!({}));
-        let is_asked =
-            |review: &&Value| review["lab"] == "note" && review["remedy"]["doubt"] == "no-deadline";
-        question = reviews
-            .as_array()
-            .unwrap()
-            .iter()
-            .find(is_asked)
-            .map_or(Value::Null, |review| review["remedy"]["question"].clone());
-        !question.is_null()
-    });
-    term.has_grades(&["0104: ,,,,,", "1001: 10,,,10,9,", "1002: 9,,6,10,10,80", "1003: 10,,10,,,50"]);
+    term.has_grades(&["0104: ,,,,,", "1001: 10,,,8,9,", "1002: 9,,6,10,10,", "1003: 10,EX,10,,,40"]);
+    let reviews = term.order("reviews", json!({}));
+    let review = reviews
+        .as_array()
+        .unwrap()
+        .iter()
+        .find(|review| review["remedy"]["doubt"] == "no-deadline" && review["lab"] == "essay");
+    let question = &review.unwrap()["remedy"]["question"];
     assert_eq!(term.status("decide", json!({"questions": [question], "reading": "late"})), 409);
     term.order("decide", json!({"questions": [question], "reading": "not-due"}));
-    term.has_grades(&["0104: ,,,,,0", "1001: 10,,,10,9,90", "1002: 9,,6,10,10,80", "1003: 10,,10,,,50"]);
+    term.has_grades(&["0104: ,,,,,", "1001: 10,,,8,9,", "1002: 9,,6,10,10,90", "1003: 10,EX,10,,,40"]);
     assert!(term.order("changes", json!({})).to_string().contains("the lab is not due yet"));
 }

@@ -254,8 +254,8 @@ fn feedback_and_an_autograders_results_show_no_other_work_and_no_withheld_check(
 
         let mut autograde = |lab: &str, flags: &[&str]| {
             let work = format!("in/{}/1001", lab.rsplit('/').next().unwrap());
-            let words =
-                [&["grade", lab, &work, "--student", "1001", "--format", "gradescope"], flags].concat();
+            let options = ["--student", "1001", "--format", "gradescope", "--decide", "outside-exam=count"];
+            let words = [&["grade", lab, &work], &options[..], flags].concat();
             let results: Value = serde_json::from_str(&course.home.run(&words).out).unwrap();
             (results["visibility"].as_str().unwrap().to_owned(), course.in_bytes(visible_at_once(&results)))
         };

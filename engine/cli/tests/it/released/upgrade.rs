@@ -48,7 +48,8 @@ fn resuming_replays_the_grades_of_another_release_or_build_once() {
 fn kept_submissions_are_replayed_without_their_downloads() {
     let home = class();
     let before = home.read("grades/gradebook.csv");
-    grade(&home, "nothing");
+    grade(&home, "nothing").out_has(&["--decide no-deadline=zero"]);
+    home.run(&[words("nothing"), vec!["--decide", "no-deadline=zero"]].concat()).exits_with(0);
     assert_eq!(home.read("grades/gradebook.csv"), before);
     for file in [
         "gradebook.json",

@@ -67,6 +67,8 @@ fn the_history_of_drills_is_shown() {
 fn the_folder_of_a_class_gives_the_same_gradebook() {
     let home = Home::with_samples("0.1.0-f5be279c/class");
     home.write("new/written-answers.csv", home.read("grades/written-answers.csv"));
-    home.run(&["grade", "--all", "class", "--out", "new", "--as-of", "2027-02-01"]).exits_with(0);
+    let grade = ["grade", "--all", "class", "--out", "new", "--as-of", "2027-02-01"];
+    home.run(&grade).exits_with(0).out_has(&["keys, essay, note: 0104, 1001, 1002"]);
+    home.run(&[&grade[..], &["--decide", "no-deadline=zero"]].concat()).exits_with(0);
     assert_eq!(home.read("new/gradebook.csv"), home.read("grades/gradebook.csv"));
 }

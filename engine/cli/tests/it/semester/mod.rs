@@ -115,20 +115,17 @@ fn semester(platform: Platform) -> Home {
                 students.filter_map(|student| Some((student, work(student, lab, is_final)?))).collect();
             platform.download(&home, downloads, &course, &people, lab, &works);
         }
-        let words = [
-            "grade",
-            "--all",
-            downloads,
-            "--roster",
-            "roster.csv",
-            "--policy",
-            "grading.yaml",
-            "--out",
-            "grades",
-            "--as-of",
-            "2026-12-01",
-        ];
-        let ran = home.run(&words).exits_with(0);
+        let line = format!(
+            "grade --all {downloads} --roster roster.csv --policy grading.yaml --out grades --as-of 2026-12-01"
+        );
+        let run =
+            |flags: &str| home.run(&[&line, flags].concat().split(' ').collect::<Vec<_>>()).exits_with(0);
+        let ran = run("");
+        // Canvas reports no times.
+        assert_eq!(ran.out.contains("--decide"), platform == Platform::Canvas, "{}", ran.out);
+        if platform == Platform::Canvas {
+            run(" --resume --decide unknown-time=late");
+        }
         check_gradebook(&home, platform, &people, is_final);
         ran
     };
@@ -136,8 +133,8 @@ fn semester(platform: Platform) -> Home {
     assert!(first.out.contains("lab-0: not submitted") && !first.err.contains("Changed"), "{first:?}");
     let warnings = first.err.lines().filter(|line| line.starts_with("warning"));
     let (of_canvas, warnings): (Vec<&str>, Vec<&str>) =
-        warnings.partition(|line| line.contains("Canvas marks") || line.contains("has no assignment"));
-    let expected = if platform == Platform::Canvas { 2 * (LABS - 1) } else { 0 };
+        warnings.partition(|line| line.contains("has no assignment"));
+    let expected = if platform == Platform::Canvas { LABS - 1 } else { 0 };
     assert_eq!(of_canvas.len(), expected, "{of_canvas:#?}");
     assert!(
         warnings.len() == 1 && warnings[0].contains("(1) lose points"),
@@ -145,7 +142,10 @@ fn semester(platform: Platform) -> Home {
     );
     let second = grade("more", true);
     let changes: Vec<&str> = second.err.lines().filter(|line| line.contains('→')).collect();
-    let late = score(platform, STRAGGLER, 4, true).unwrap();
+    let late = match platform {
+        Platform::Canvas => "not graded yet".to_owned(),
+        _ => score(platform, STRAGGLER, 4, true).unwrap().to_string(),
+    };
     assert_eq!(
         changes,
         ["  lab-0  20260010  6 → 10".to_owned(), format!("  lab-4  20260005  not submitted → {late}")]

@@ -59,7 +59,10 @@ fn further_labs_and_groups_join_the_gradebook() {
     let class =
         home.json(&["grade", "lab-1", "c", "--roster", "a.csv", "--roster", "b.csv", "--out", "grades"]);
     assert_eq!(row(&class, "201")["outcome"], "absent", "another lab is not an invalid submission");
-    assert_eq!(rows(&home, "grades/gradebook.csv", 7), ["101,Min Kim,,,10,11,100", "201,Min Kim,,,6,,30"]);
+    assert_eq!(rows(&home, "grades/gradebook.csv", 7), ["101,Min Kim,,,10,11,100", "201,Min Kim,,,6,,"]);
+    run(&home, "grade lab-1 c --roster a.csv --roster b.csv --out grades --decide lab-1/no-deadline=zero")
+        .exits_with(0);
+    assert_eq!(rows(&home, "grades/gradebook.csv", 7)[1], "201,Min Kim,,,6,,30");
 }
 
 #[test]

@@ -64,7 +64,14 @@ impl Platform {
             // Some students ignore the instruction to use their number.
             let id = if work.author % 4 == 3 { author.login.to_uppercase() } else { author.number.clone() };
             let text = course.submission(lab, &id, work.knows_the_word);
-            Upload { student, person: &people[student], text, day: DUE_DAY + work.days_late }
+            // Work that lacks the word is a day early, so that its correction has a newer time.
+            let is_early = work.days_late == 0 && !work.knows_the_word;
+            Upload {
+                student,
+                person: &people[student],
+                text,
+                day: DUE_DAY + work.days_late - usize::from(is_early),
+            }
         };
         let uploads: Vec<Upload<'_>> = works.iter().map(upload).collect();
         if uploads.is_empty() {

@@ -71,7 +71,8 @@ fn brightspace_gets_the_last_attempt_graded_and_both_files_back() {
         home.write(&format!("in/Download/{folder}/submission.yaml"), submission("one", answers));
     }
     home.write("in/Download/index.html", "");
-    assert!(!grade(&home, "in").exits_with(0).out_has(&["instead of the earlier"]).err.contains("warning"));
+    assert!(!grade(&home, "in").exits_with(0).err.contains("warning"));
+    assert!(home.read("grades/one/reports/1001.md").contains("instead of the earlier"));
     assert_eq!(
         home.read("grades/import/brightspace.csv"),
         "OrgDefinedId,Lab one Points Grade,End-of-Line Indicator\r\n#1001,45,#\r\n#1002,30,#\r\n"
@@ -99,7 +100,8 @@ fn the_files_of_google_classroom_are_matched_by_their_names_or_their_ids() {
     home.write("in/Lab/submission.yaml", played("sora@x.example", RIGHT));
     home.write("in/Lab/submission(1).yaml", played("bomi@x.example", PARTLY));
     home.write("in/Lab/submission - Jun Lee.yaml", submission("one", RIGHT));
-    grade(&home, "in").exits_with(0).out_has(&["the id in the submission was used"]);
+    grade(&home, "in").exits_with(0);
+    assert!(home.read("grades/one/summary.md").contains("the id in the submission was used"));
     check_scores(&home, "6 10 10");
 }
 
@@ -121,9 +123,11 @@ fn a_team_on_the_roster_shares_one_submission_and_one_extension() {
     home.write("in/s/leejun_73_802_submission.yaml", submission("one", RIGHT));
     home.write("in/s/parkmina_74_803_submission.yaml", submission("one", PARTLY));
     let words = "grade --all in --roster canvas.csv --roster roster.csv --policy grading.yaml --out grades --as-of 2026-12-01";
-    home.run(&words.split(' ').collect::<Vec<_>>())
-        .exits_with(0)
-        .out_has(&["for the team instead of leejun"]);
+    home.run(&words.split(' ').collect::<Vec<_>>()).exits_with(0);
+    assert!(home.read("grades/one/reports/1003.md").contains("for the team instead of leejun"));
+    check_scores(&home, "pending pending 6 6");
+    home.run(&format!("{words} --decide one/unknown-time/1002=on-time").split(' ').collect::<Vec<_>>())
+        .exits_with(0);
     check_scores(&home, "10 10 6 6");
     assert!(home.read("grades/import/canvas.csv").contains("\"Han, Sora\",71,1001,sora,A,10\r\n"));
     let feedback = unzipped(&home, "grades/feedback/canvas-one.zip");

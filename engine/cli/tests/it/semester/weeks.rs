@@ -53,9 +53,13 @@ pub const PARTLY: &str = "word: paxos, count: 3";
 
 /// Grades a folder, which may be missing, into the gradebook.
 pub fn grade(home: &Home, downloads: &str) -> CommandOutput {
+    grade_with(home, downloads, &[])
+}
+
+fn grade_with(home: &Home, downloads: &str, flags: &[&str]) -> CommandOutput {
     std::fs::create_dir_all(home.path().join(downloads)).unwrap();
     let words = "--roster roster.csv --policy grading.yaml --out grades --resume --as-of 2026-10-10";
-    home.run(&[vec!["grade", "--all", downloads], words.split(' ').collect()].concat())
+    home.run(&[vec!["grade", "--all", downloads], words.split(' ').collect(), flags.to_vec()].concat())
 }
 
 fn gradebook(home: &Home) -> Value {
@@ -145,7 +149,7 @@ fn teams_in_a_korean_moodle_get_their_own_points_deadlines_and_feedback() {
 fn the_members_of_a_team_are_one_team_if_moodle_has_a_folder_for_each() {
     let played = "played: {student: '1001', chance: 17, tasks: [{id: find, lasted: 1ms}]}\n";
     for has_worksheet in [true, false] {
-        let home = course("labs: {one: {due: 2026-10-05}}");
+        let home = course(if has_worksheet { "labs: {one: {due: 2026-10-05}}" } else { "" });
         for member in ["소라 한_17", "준 이_19"] {
             let path = format!("in/K-1/A-1-{member}_assignsubmission_file_/submission.yaml");
             home.write(&path, submission("one", RIGHT) + played);
@@ -227,13 +231,13 @@ fn a_time_is_kept_whether_its_worksheet_comes_before_or_after_the_work() {
         )
     };
     upload("first", PARTLY);
-    grade(&home, "first").exits_with(0).err_has(&["without a time"]);
+    grade(&home, "first").exits_with(0).out_has(&["The time of the submission is unknown"]);
     worksheet(&home, "second/w.csv", 17, [("", "", "", 7, ""); 4]);
-    grade(&home, "second").exits_with(0).err_has(&["6 → 4.8"]);
+    grade(&home, "second").exits_with(0).err_has(&["not graded yet → 4.8"]);
     assert!(!grade(&home, "first").exits_with(0).err.contains('→'));
     upload("third", RIGHT);
-    grade(&home, "third").exits_with(0).out_has(&["no newer time is known"]);
-    check_scores(&home, "8 absent absent absent");
+    grade(&home, "third").exits_with(0).out_has(&["has changed since its time was reported", "late → 8/10"]);
+    check_scores(&home, "pending absent absent absent");
 }
 
 #[test]
@@ -331,13 +335,13 @@ fn a_grade_in_a_worksheet_with_hidden_names_is_kept() {
 }
 
 #[test]
-fn a_penalty_without_a_time_is_explained_to_the_instructor_and_the_student() {
+fn late_work_without_a_time_waits_for_one() {
     let home = course("labs: {one: {due: 2026-10-05}}");
     canvas_export(&home, &[""]);
     home.write("in/s/s1_LATE_71_801_submission.yaml", submission("one", RIGHT));
-    grade(&home, "in").exits_with(0).out_has(&["To review:", "SpeedGrader"]);
-    check_import(&home, "1001=9");
-    assert!(home.read("grades/one/feedback/1001.html").contains("tell your instructor"));
+    grade(&home, "in").exits_with(0).out_has(&["To review:", "Canvas marks it as late"]);
+    check_scores(&home, "pending");
+    assert!(!home.path().join("grades/import/canvas.csv").exists());
     let timed = "overrides: [{student: 1001, lab: one, submitted: 2026-10-05 23:59}]\n";
     home.write("grading.yaml", home.read("grading.yaml") + timed);
     assert!(!grade(&home, "in").exits_with(0).out.contains("To review"));
@@ -355,7 +359,8 @@ fn a_lab_counts_only_when_it_is_due() {
             submission(lab, if lab == "one" { RIGHT } else { PARTLY }),
         );
     }
-    grade(&home, "in").exits_with(0).out_has(&["not due yet"]);
+    grade(&home, "in").exits_with(0);
+    grade_with(&home, "in", &["--decide", "unknown-time=on-time"]).exits_with(0).out_has(&["not due yet"]);
     let totals: Vec<_> = gradebook(&home)["students"]
         .as_array()
         .unwrap()

@@ -79,6 +79,7 @@ pub(crate) struct SeparateUpload {
     pub submission: StudentSubmission,
     /// The share of its points that it keeps after the late penalty.
     pub share: f64,
+    pub work_digest: String,
 }
 
 impl StudentSubmission {

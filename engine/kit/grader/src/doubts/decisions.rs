@@ -9,6 +9,7 @@ use std::{fs, io};
 
 use labkit_files::{Access, replace};
 use labkit_reports::report::{Doubt, Question};
+use labkit_text::Text;
 
 use crate::result_paths::DECISIONS_IN_RESULTS;
 use crate::stored::{lock, read_json};
@@ -20,7 +21,7 @@ pub const DECISIONS: &str = "decisions.json";
 type Chosen = BTreeMap<String, String>;
 
 /// All decisions that a run follows.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Decisions {
     chosen: Chosen,
     /// For a run without an output folder, which has listed no questions and stores nothing.
@@ -30,7 +31,8 @@ pub struct Decisions {
 /// A value of `--decide`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Decision {
-    pub lab: String,
+    /// `None` for all labs.
+    pub lab: Option<String>,
     pub doubt: Doubt,
     /// `None` for all students.
     pub student: Option<String>,
@@ -42,18 +44,18 @@ impl Decision {
 
     pub fn parse(value: &str) -> Option<Decision> {
         let (about, reading) = value.rsplit_once('=')?;
-        let mut parts = about.splitn(3, '/');
-        let (lab, name) = (parts.next()?, parts.next()?);
+        let (lab, rest) = about.split_once('/').map_or((None, about), |(lab, rest)| (Some(lab), rest));
+        let (name, student) = rest.split_once('/').map_or((rest, None), |(name, id)| (name, Some(id)));
         Some(Decision {
-            lab: lab.to_owned(),
+            lab: lab.map(str::to_owned),
             doubt: Doubt::ALL.into_iter().find(|doubt| doubt.name().eq_ignore_ascii_case(name))?,
-            student: parts.next().map(str::to_owned),
+            student: student.map(str::to_owned),
             reading: reading.to_lowercase(),
         })
     }
 
     pub(crate) fn is_about(&self, lab: &str, student: &str, question: &Question) -> bool {
-        self.lab == lab
+        self.lab.as_ref().is_none_or(|name| name == lab)
             && self.doubt == question.doubt
             && self.student.as_ref().is_none_or(|id| id == student)
     }
@@ -74,6 +76,11 @@ impl Decisions {
     pub(crate) fn about(&self, lab: &str, student: &str, question: &Question) -> Option<String> {
         let given = self.for_this_run.iter().rfind(|decision| decision.is_about(lab, student, question));
         given.map(|decision| &decision.reading).or(self.chosen.get(&question.id)).cloned()
+    }
+
+    /// Like [`Decisions::about`], before the work is graded and the readings are known.
+    pub(crate) fn about_id(&self, lab: &str, student: &str, doubt: Doubt, id: String) -> Option<String> {
+        self.about(lab, student, &Question { id, ..Question::new(doubt, Text::default(), Vec::new()) })
     }
 
     pub(crate) fn choose(&mut self, question: &Question, reading: &str) {
@@ -116,7 +123,10 @@ mod tests {
     #[test]
     fn a_decision_is_about_all_students_unless_it_names_one() {
         let student = |value| Decision::parse(value).map(|decision| decision.student);
-        assert_eq!(student("exam/later-attempt=zero"), Some(None));
+        assert_eq!(
+            [student("exam/later-attempt=zero"), student("later-attempt=zero")],
+            [Some(None), Some(None)]
+        );
         assert_eq!(student("exam/later-attempt/a/b=c=zero"), Some(Some("a/b=c".to_owned())));
         assert_eq!([student("exam/later=zero"), student("exam/later-attempt")], [None, None]);
     }

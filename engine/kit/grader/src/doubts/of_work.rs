@@ -33,8 +33,8 @@ pub(super) fn all_or_nothing(graded: &GradedSubmission) -> Vec<Reading> {
     ]
 }
 
-/// A class server knows the times of its exams itself.
-fn is_of_class(graded: &GradedSubmission) -> bool {
+/// Whether the work that counts is on a class server, which knows the times of its exams itself.
+pub(super) fn is_of_class(graded: &GradedSubmission) -> bool {
     graded.source.as_ref().is_some_and(Source::is_of_class)
         && graded.choice.as_ref().is_none_or(|choice| choice.version.is_some())
 }

@@ -34,9 +34,8 @@ impl Rivals {
 /// Makes the submission that the instructor has chosen the one whose report the student gets.
 pub(crate) fn follow_decision(lab: &str, submitted: &mut StudentSubmission, decisions: &Decisions) {
     let Some(rivals) = &submitted.rivals else { return };
-    let question = Question::new(Doubt::TwoSubmissions, Text::default(), Vec::new());
-    let question = Question { id: rivals.question_id.clone(), ..question };
-    let decision = decisions.about(lab, &submitted.student, &question);
+    let decision =
+        decisions.about_id(lab, &submitted.student, Doubt::TwoSubmissions, rivals.question_id.clone());
     let chosen = rivals.all.iter().enumerate().find(|(index, _)| Some(reading_id(*index)) == decision);
     if let Some((_, (_, chosen))) = chosen {
         *submitted = submitted.with_files_of(chosen);

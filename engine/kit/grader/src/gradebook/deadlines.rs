@@ -57,13 +57,24 @@ impl Rules {
         }
     }
 
-    /// Returns the share of its points that a student's file keeps after the late penalty.
-    pub(crate) fn share_of_upload(&self, lab: &str, student: &str, source: &Source) -> f64 {
+    /// Returns the share of its points that a student's file keeps after the late penalty. `decision` is the one about its time.
+    pub(crate) fn share_of_upload(
+        &self,
+        lab: &str,
+        student: &str,
+        source: &Source,
+        decision: Option<&str>,
+    ) -> f64 {
         let no_exception = Exception::default();
         let exception = self.exception(lab, student).unwrap_or(&no_exception);
         let mut deadlines = Deadlines::new(lab, &[], self);
         let lateness = deadlines.lateness(source, false, exception);
-        1.0 - penalty_percent(lateness.least_days, deadlines.late()) / 100.0
+        let days = match lateness.uncertain.zip(decision) {
+            Some((uncertain, TimeQuestion::LATE)) => uncertain.days_if_late,
+            Some(_) => 0,
+            None => lateness.least_days,
+        };
+        1.0 - penalty_percent(days, deadlines.late()) / 100.0
     }
 }
 

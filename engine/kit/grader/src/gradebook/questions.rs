@@ -1,6 +1,6 @@
 //! Lists the doubts that keep grades pending, with what each reading gives and how to choose it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_notation::shell_words::shell_quoted;
 use labkit_reports::report::{Doubt, Question, Reading};
@@ -10,30 +10,30 @@ use super::{Concern, Gradebook, GradedLab, Remedy, Review};
 
 /// The students who have one question.
 struct Asked<'a> {
+    lab: &'a GradedLab,
     question: &'a Question,
     students: Vec<&'a str>,
 }
 
 impl Gradebook {
-    /// Returns one item for each lab and doubt that has open questions.
+    /// Returns one item for each lab and doubt that has open questions. The labs share one if it is about each as a whole.
     pub(super) fn question_reviews(&self, language: Language) -> Vec<Review> {
-        let mut reviews = Vec::new();
-        for (index, lab) in self.labs.iter().enumerate() {
-            let mut by_doubt: BTreeMap<Doubt, Vec<Asked<'_>>> = BTreeMap::new();
+        let mut groups: BTreeMap<(Option<usize>, Doubt), Vec<Asked<'_>>> = BTreeMap::new();
+        for index in 0..self.labs.len() {
             for asked in self.asked(index).filter(|asked| asked.question.is_open()) {
-                by_doubt.entry(asked.question.doubt).or_default().push(asked);
+                let doubt = asked.question.doubt;
+                let lab = if doubt.is_about_lab() { None } else { Some(index) };
+                groups.entry((lab, doubt)).or_default().push(asked);
             }
-            reviews
-                .extend(by_doubt.into_iter().map(|(doubt, asked)| self.review(lab, doubt, &asked, language)));
         }
-        reviews
+        groups.into_iter().map(|((_, doubt), asked)| self.review(doubt, &asked, language)).collect()
     }
 
     /// Returns a concern for each question, including those that are decided.
     pub(super) fn question_concerns(&self) -> Vec<Concern> {
         let mut concerns = Vec::new();
-        for (index, lab) in self.labs.iter().enumerate() {
-            for Asked { question, students } in self.asked(index) {
+        for index in 0..self.labs.len() {
+            for Asked { lab, question, students } in self.asked(index) {
                 let Question { doubt, id, detail, mut readings, decision } = question.clone();
                 if doubt.is_about_lab() {
                     readings.iter_mut().for_each(|reading| reading.points = None);
@@ -59,10 +59,12 @@ impl Gradebook {
 
     /// Returns the questions of the lab with this index, in the order of their first students.
     fn asked(&self, index: usize) -> impl Iterator<Item = Asked<'_>> {
+        let lab = &self.labs[index];
         let mut by_id: BTreeMap<&str, Asked<'_>> = BTreeMap::new();
         for row in &self.rows {
             for question in &row.grades[index].questions {
-                let asked = by_id.entry(&question.id).or_insert(Asked { question, students: Vec::new() });
+                let asked =
+                    by_id.entry(&question.id).or_insert(Asked { lab, question, students: Vec::new() });
                 asked.students.push(&row.student.id);
             }
         }
@@ -71,10 +73,12 @@ impl Gradebook {
         all.into_iter()
     }
 
-    fn review(&self, lab: &GradedLab, doubt: Doubt, asked: &[Asked<'_>], language: Language) -> Review {
+    fn review(&self, doubt: Doubt, asked: &[Asked<'_>], language: Language) -> Review {
         let mut details = Vec::new();
         let mut commands = Vec::new();
-        let about = format!("{}/{}", lab.class.lab, doubt.name());
+        let mut labs = Vec::from_iter(asked.iter().map(|asked| asked.lab.class.lab.as_str()));
+        labs.dedup();
+        let about = if let [lab] = labs[..] { format!("{lab}/{}", doubt.name()) } else { doubt.name() };
         let with_most = asked.iter().max_by_key(|asked| asked.question.readings.len());
         let readings = with_most.map_or(&[][..], |asked| &asked.question.readings);
         if doubt.is_about_lab() {
@@ -84,9 +88,11 @@ impl Gradebook {
                     .map(|reading| Text::joined([&Text::plain(&reading.id), &reading.label], ": ")),
             );
         } else {
-            details.extend(asked.iter().map(|asked| describe(asked, lab.class.points_max)));
+            details.extend(asked.iter().map(describe));
         }
-        if asked.len() > 1 {
+        if labs.len() > 1 {
+            details.push(text!("A command decides for all of these labs. For one lab, write LAB/{about}=…"));
+        } else if asked.len() > 1 {
             details
                 .push(text!("A command decides for all of them. For one student, write {about}/STUDENT=…"));
         }
@@ -100,10 +106,12 @@ impl Gradebook {
         if self.repeat_command.is_none() {
             details.push(text!("To decide, grade again with one of these options:"));
         }
+        let students: BTreeSet<&str> =
+            asked.iter().flat_map(|asked| asked.students.iter().copied()).collect();
         Review {
-            lab: lab.class.lab.clone(),
+            lab: labs.join(", "),
             reason: doubt.question().in_language(language),
-            students: asked.iter().flat_map(|asked| &asked.students).map(|id| (*id).to_owned()).collect(),
+            students: students.into_iter().map(str::to_owned).collect(),
             affects_grade: true,
             details: details.iter().map(|line| line.in_language(language)).collect(),
             command: Some(commands.join("\n")),
@@ -112,7 +120,8 @@ impl Gradebook {
 }
 
 /// Such as `1001 (attempt 2): count 10/10, zero 0/10`.
-fn describe(asked: &Asked<'_>, points_max: u32) -> Text {
+fn describe(asked: &Asked<'_>) -> Text {
+    let points_max = asked.lab.class.points_max;
     let Question { doubt, detail, readings, .. } = asked.question;
     let mut students = Text::plain(asked.students.join(", "));
     if !detail.en.is_empty() {

@@ -73,6 +73,7 @@ impl Concern {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Review {
+    /// The name of the lab, or of several with commas between them.
     pub lab: String,
     pub reason: String,
     pub students: Vec<String>,

@@ -53,6 +53,11 @@ impl Gradebook {
             concerns.extend(difference(graded, choice.unconfirmed).map(concern));
         }
         concerns.extend(after_correction(graded).map(concern));
+        concerns.extend(choice.late_file_points.map(|points| {
+            concern(text!(
+                "a separately submitted file earns more points ({points}), but does not count, because it is late; to accept it, add an override with `due`"
+            ))
+        }));
         concerns
     }
 

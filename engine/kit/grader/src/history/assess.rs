@@ -41,6 +41,8 @@ pub struct Assessment {
     pub warnings: Vec<Text>,
     /// The question about submissions of unknown order.
     pub question: Option<Question>,
+    /// The digest of a separately submitted file, if that counts.
+    pub upload_digest: Option<String>,
     /// The share of its points that the result keeps after the late penalty.
     share: f64,
     /// The version that counts, if it has a penalty. It is listed if a separate file with fewer points displaces it.
@@ -261,6 +263,7 @@ impl Assessment {
             divergence: None,
             warnings: Vec::new(),
             question: None,
+            upload_digest: None,
             share: 1.0,
             late_version: None,
             written: Written::default(),
@@ -302,6 +305,7 @@ impl Assessment {
         }
         if file_counts {
             std::mem::swap(&mut self.result, &mut other.result);
+            self.upload_digest = Some(upload.work_digest.clone());
             self.warnings
                 .push(text!("a separately submitted file counts instead of the work on the class server"));
             if let Some(source) = &mut self.source {
@@ -316,9 +320,7 @@ impl Assessment {
             choice.uncounted.take_if(|uncounted| uncounted.reason.points() <= Some(points));
             choice.unconfirmed.take_if(|unconfirmed| unconfirmed.claimed <= points);
         } else if points > self.result.points() {
-            self.warnings.push(text!(
-                "a separately submitted file earns more points ({points}), but does not count, because it is late; to accept it, add an override with `due`"
-            ));
+            self.choice.get_or_insert_default().late_file_points = Some(points);
         }
         if let (GradeResult::Report(winner), GradeResult::Report(loser)) = (&mut self.result, other.result) {
             winner.work.fingerprint.attempt_seeds.extend(loser.work.fingerprint.attempt_seeds);

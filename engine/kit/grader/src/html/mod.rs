@@ -78,7 +78,7 @@ struct ReportView<'a> {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct ReviewView<'a> {
-    lab: Option<&'a str>,
+    lab: &'a str,
     students: Vec<StudentLink<'a>>,
     reason: String,
     details: &'a [String],
@@ -178,7 +178,7 @@ impl Page<'_> {
         for review in &self.reviews {
             let lab = self.gradebook.labs.iter().find(|lab| lab.class.lab == review.lab);
             views.push(ReviewView {
-                lab: lab.map(|lab| self.localize(&lab.class.title)),
+                lab: lab.map_or(&review.lab, |lab| self.localize(&lab.class.title)),
                 students: review.students.iter().map(|id| links[id]).collect(),
                 reason: shortened_to(&review.reason.replace('`', ""), Review::REASON_LENGTH_MAX),
                 details: &review.details,

@@ -32,6 +32,7 @@ use serde_json::Value;
 use crate::acceptance;
 use crate::class::{StudentSubmission, add_class_ids};
 use crate::content::{self, LargeFiles};
+use crate::doubts::Decisions;
 use crate::output::Output;
 use crate::result_paths::{DECISIONS_IN_RESULTS, TEAMS_IN_RESULTS, file_name};
 use crate::rules::Rules;
@@ -63,7 +64,7 @@ pub(crate) const HIDDEN_RESULTS: [&str; 9] = [
 ];
 
 /// Options that affect the grades, and the format of the reports.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub struct ResultsOptions {
     pub language: Language,
     /// If set, a `results.json` for Gradescope is written beside each report.
@@ -78,6 +79,7 @@ pub struct ResultsOptions {
     pub build_digest: Option<u64>,
     /// Whether the folder has a gradebook, so that each lab gets a subfolder.
     pub is_of_course: bool,
+    pub decisions: Decisions,
 }
 
 /// The output folder of one lab.

@@ -4,10 +4,10 @@
 use std::path::PathBuf;
 use std::{fs, io};
 
-use labkit_reports::report::{Outcome, Source};
+use labkit_reports::report::{Doubt, Outcome, Source};
 use labkit_sim::seed::fnv1a;
 
-use super::Results;
+use super::{Results, zip_digest};
 use crate::acceptance;
 use crate::class::{SeparateUpload, StudentSubmission};
 use crate::result_paths::file_name;
@@ -29,10 +29,14 @@ impl Results {
         }
         // The source has the time of the submission, on which a penalty depends.
         let source: Source = read_json(&self.upload_path(student, "json"))?.unwrap_or_default();
-        let share = rules.share_of_upload(&self.made_with.lab, student, &source);
-        let accepted = acceptance::read(&acceptance::path_in_results(self.folder(), student))?;
         let mut content = fs::read(&copy)?;
-        content.extend(serde_json::to_vec(&(&source, accepted))?);
+        let work_digest = zip_digest(&content);
+        let lab = &self.made_with.lab;
+        let id = Doubt::UnknownTime.question_id(lab, &[submitted.team().unwrap_or(student), &work_digest]);
+        let decision = self.options.decisions.about_id(lab, student, Doubt::UnknownTime, id);
+        let share = rules.share_of_upload(lab, student, &source, decision.as_deref());
+        let accepted = acceptance::read(&acceptance::path_in_results(self.folder(), student))?;
+        content.extend(serde_json::to_vec(&(&source, accepted, decision))?);
         let submission = StudentSubmission {
             source: Some(source),
             folder: std::path::absolute(copy)?,
@@ -42,7 +46,7 @@ impl Results {
             ..submitted.clone()
         };
         submitted.terms.upload_digest = Some(format!("{:016x}", fnv1a(&content)));
-        submitted.separate_upload = Some(Box::new(SeparateUpload { submission, share }));
+        submitted.separate_upload = Some(Box::new(SeparateUpload { submission, share, work_digest }));
         Ok(())
     }
 

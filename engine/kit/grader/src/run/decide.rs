@@ -18,7 +18,6 @@ struct Listed {
 
 /// A decision on the command line, with the questions that it answers.
 pub(super) struct NewDecision {
-    lab: String,
     reading: Reading,
     questions: Vec<Listed>,
 }
@@ -60,11 +59,12 @@ pub(super) fn store(
 ) -> Result<(), RunError> {
     let Some(out) = options.out.as_ref().filter(|_| options.shards.is_none()) else { return Ok(()) };
     let class = &options.submissions;
-    for NewDecision { lab, reading, questions } in new.iter().filter(|_| context.class.is_some()) {
+    for NewDecision { reading, questions } in new.iter().filter(|_| context.class.is_some()) {
         let chosen = questions.iter().map(|listed| (listed.question.id.clone(), reading.id.clone()));
         let not_written = |error| RunError::Write(class.clone(), error);
         Decisions::add_to_class(class, chosen).map_err(not_written)?;
-        for key in questions.iter().filter_map(|listed| key_of(&listed.student)) {
+        for Listed { lab, student, .. } in questions {
+            let Some(key) = key_of(student) else { continue };
             host.record_change(class, Some((&key, lab)), reading.for_log()).map_err(not_written)?;
         }
     }
@@ -104,8 +104,8 @@ fn find_questions(decision: &Decision, mut questions: Vec<Listed>) -> Result<New
         questions.retain(|listed| listed.question.is_open());
     }
     let Some(first) = questions.first() else {
-        let about =
-            [lab.clone(), doubt.name()].into_iter().chain(student.clone()).collect::<Vec<_>>().join("/");
+        let about = Vec::from_iter([lab.clone(), Some(doubt.name()), student.clone()].into_iter().flatten())
+            .join("/");
         return Err(text!("the previous run has not asked about {about}"));
     };
     let known = Vec::from_iter(first.question.readings.iter().map(|reading| reading.id.as_str())).join(", ");
@@ -114,5 +114,5 @@ fn find_questions(decision: &Decision, mut questions: Vec<Listed>) -> Result<New
     let Some(reading) = questions.first().and_then(find) else {
         return Err(text!("`{reading}` is not an answer to this question; choose one of {known}"));
     };
-    Ok(NewDecision { lab: lab.clone(), reading, questions })
+    Ok(NewDecision { reading, questions })
 }

@@ -301,6 +301,7 @@ impl Run<'_> {
             real_cluster,
             build_digest: build.map(|build| fnv1a(build.line.as_bytes())),
             is_of_course: self.is_of_course(),
+            decisions: inputs.context.decisions.clone(),
         };
         let results = Results::open(&inputs.output, out, lab, submissions, &inputs.rules, results_options)
             .map_err(|error| RunError::Write(out.to_owned(), error))?;

@@ -28,6 +28,9 @@ pub struct WorkChoice {
     /// After a change of the lab: the checks, as `TASK/CHECK`, that earn more in a version that does not count.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub passed_elsewhere: BTreeSet<String>,
+    /// The points of a separately submitted file that does not count, because it is late.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub late_file_points: Option<u32>,
     /// For work in a class: the late penalty of each written answer in percent, which depends on when that answer arrived.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub written_penalties: BTreeMap<String, f64>,
