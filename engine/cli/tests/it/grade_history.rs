@@ -182,7 +182,8 @@ fn a_separate_file_counts_until_the_work_in_the_class_is_better() {
     check(&home, GRADE_CLASS, "0.5");
     home.write("uploads/1001/keys.labkit.json", Student::new("keys").put("a", 9, ON_TIME).export());
     check_uploads(&home, "on-time", "9");
-    check(&home, GRADE_CLASS, "9").out_has(&["a separately submitted file counts"]);
+    check(&home, GRADE_CLASS, "9");
+    assert!(home.read("out/keys/reports/1001.md").contains("a separately submitted file counts"));
     check(&home, GRADE_CLASS, "9");
     student.put("a", 10, LATE).send(&home, "1001");
     let accepted = check(&home, &listed(&check(&home, GRADE_CLASS, "9"), "--accept"), "10");

@@ -151,7 +151,7 @@ fn store(
     let mut claim = None;
     let mut points_as_played = None;
     let mut work = None;
-    let (report, outcome, problems) = match result {
+    let (mut report, outcome, problems) = match result {
         GradeResult::Report(replay) => {
             picture = replay.picture;
             claim = replay.claim;
@@ -176,13 +176,13 @@ fn store(
     let mut notes = submitted.notes.clone();
     notes.retain(|note| !problems.contains(note));
     notes.extend(problems);
+    report.warnings.extend(warnings);
     let graded = GradedSubmission::of(&report, outcome, notes);
     let source = with_commit_time(submitted, source, kept);
     let lab_digest = Some(format!("{:016x}", lab.digest()));
     let mut graded =
         GradedSubmission { source, lab_digest, points_as_played, work, choice, failed_replay, ..graded };
     graded.divergence = divergence.or(graded.divergence);
-    graded.warnings.extend(warnings);
     // A class's history grows, so only the version that counts identifies the work.
     let version =
         graded.choice.as_ref().and_then(|choice| choice.version).filter(|_| submitted.is_of_class());
