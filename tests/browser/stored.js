@@ -9,7 +9,7 @@ import { TIMEOUT_MS } from "./browser.js";
 export function storedWork(page) {
   return page.evaluate(async () => {
     const url = new URL(`${document.documentElement.dataset.book}../assets/lab/storage.js`, location.href);
-    /** @type {import("../../book/theme/lab/storage.js")} */
+    /** @type {typeof import("../../book/theme/lab/storage.js")} */
     const { copiesOf, keyOf, listWork, readWork } = await import(url.href);
     const labs = [...(await listWork()).keys()].sort();
     const works = await Promise.all(labs.map((lab) => readWork(keyOf(lab))));

@@ -264,7 +264,7 @@ test("the terminal takes a large paste, and text from an input method", THOROUGH
   // While the page is busy, the events queue up, and Enter overtakes the timers from which xterm.js sends syllables.
   await student.page.evaluate(() => {
     const work = () => {
-      for (const end = Date.now() + 200; Date.now() < end; );
+      for (const end = Date.now() + 200; Date.now() < end;);
     };
     document.addEventListener("compositionstart", work, { once: true, capture: true });
   });

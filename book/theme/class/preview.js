@@ -24,7 +24,10 @@ export async function changeTerms(staff, path, body, expected) {
   if (changes.some(({ student }) => student.key !== expected)) {
     const lines = changes
       .slice(0, LISTED_MAX)
-      .map(({ student, lab, before, after }) => `${withId(student)} · ${staff.titleOf(lab)}: ${describe(before)} → ${describe(after)}`);
+      .map(
+        ({ student, lab, before, after }) =>
+          `${withId(student)} · ${staff.titleOf(lab)}: ${describe(before)} → ${describe(after)}`,
+      );
     if (changes.length > LISTED_MAX) lines.push(t("and {more} more", { more: changes.length - LISTED_MAX }));
     const title = plural("This changes {count} grade", "This changes {count} grades", changes.length);
     const isWanted = await askToChoose(title, lines, [{ value: true, label: t("Change the grades") }], t("Cancel"));

@@ -151,7 +151,9 @@ export class ClassControls {
   #warnOfReleasedGrade() {
     if (!status.pulse?.released.includes(this.#lab)) return;
     this.#releasedGrade ??= this.#notices.show(
-      t("This lab is already graded. If you change a written answer, its points and its comment are withdrawn until it is marked again."),
+      t(
+        "This lab is already graded. If you change a written answer, its points and its comment are withdrawn until it is marked again.",
+      ),
     );
   }
 

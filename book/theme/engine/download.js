@@ -63,7 +63,7 @@ function decompress(file) {
 async function download(url, size, onProgress) {
   const part = { chunks: [], bytes: 0 };
   onProgress(0);
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     const before = part.bytes;
     try {
       await receiveRest(url, part, onProgress);

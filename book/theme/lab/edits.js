@@ -93,7 +93,7 @@ function offerViKeys(editor, keys, file) {
     t("vi keys"),
     () => {
       prefer("vi-keys", hint.hidden ? null : "off");
-      use(hint.hidden);
+      use(Boolean(hint.hidden));
       editor.focus();
     },
     "small",

@@ -11,7 +11,7 @@ const root = document.documentElement;
 
 /** @param {HTMLElement} bench @param {() => void} focus Moves the focus into the workbench. */
 export function dock(bench, focus) {
-  /** The place in the text to which Ctrl+` returns. @type {Element | null} */
+  /** @type {Element | null} The place in the text to which the shortcut returns. */
   let reading = null;
 
   /** @param {boolean} showsText */

@@ -98,7 +98,10 @@ class Card {
       this.#state,
     );
     const replaced = earlier
-      ? t("It replaces an answer with {points} points. {comment}", { points: earlier.points ?? "–", comment: earlier.comment })
+      ? t("It replaces an answer with {points} points. {comment}", {
+          points: earlier.points ?? "–",
+          comment: earlier.comment,
+        })
       : "";
     const answer = element("div", {}, this.#names, element("blockquote", {}, text), element("small", {}, replaced));
     this.element = element("li", {}, answer, fields);

@@ -114,7 +114,12 @@ function editTerms(staff, { name: lab, terms }) {
   const [due, weight] = [timeInput(terms.due), numberInput(terms.weight, { placeholder: "1" })];
   const lookUp = async () => (await staff.ask("policy", {})).labs.find(({ name }) => name === lab)?.terms ?? terms;
   openEditor(staff.titleOf(lab), [labelled(t("Deadline"), due), labelled(t("Weight"), weight)], terms, lookUp, (seen) =>
-    changeTerms(staff, "deadline", { lab, seen, terms: { due: timeOf(due), weight: numberOf(weight) }, timeZone: TIME_ZONE }),
+    changeTerms(staff, "deadline", {
+      lab,
+      seen,
+      terms: { due: timeOf(due), weight: numberOf(weight) },
+      timeZone: TIME_ZONE,
+    }),
   );
 }
 

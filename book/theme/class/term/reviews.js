@@ -44,8 +44,17 @@ function row(staff, entry, all) {
     cells: () => [
       nameList(names),
       lab,
-      element("span", {}, remark(), " ", ...prose(reason), element("small", {}, question ? localized(question.detail) : "")),
-      question ? choices(staff, entry, question, all) : element("div", { class: "term-actions" }, ...actions(staff, entry)),
+      element(
+        "span",
+        {},
+        remark(),
+        " ",
+        ...prose(reason),
+        element("small", {}, question ? localized(question.detail) : ""),
+      ),
+      question
+        ? choices(staff, entry, question, all)
+        : element("div", { class: "term-actions" }, ...actions(staff, entry)),
     ],
   };
 }
@@ -58,14 +67,24 @@ function choices(staff, { lab, isSettled }, { doubt, question, readings, decisio
   const lines = readings.map(({ id: reading, label, points }) => {
     /** @param {string} text @param {string[]} questions */
     const choose = (text, questions) =>
-      rowButton(`${question} ${reading} ${questions.length}`, text, () => staff.post("decide", { questions, reading }).catch(showFailure), "small");
+      rowButton(
+        `${question} ${reading} ${questions.length}`,
+        text,
+        () => staff.post("decide", { questions, reading }).catch(showFailure),
+        "small",
+      );
     // A reading without points is about a whole lab, so the others are in other labs.
     const alike = all.flatMap(({ lab: other, remedy }) =>
-      (other === lab || points === null) && remedy?.kind === "decide" && remedy.doubt === doubt && remedy.readings.some(({ id }) => id === reading)
+      (other === lab || points === null) &&
+      remedy?.kind === "decide" &&
+      remedy.doubt === doubt &&
+      remedy.readings.some(({ id }) => id === reading)
         ? remedy.question
         : [],
     );
-    const one = choose(`${capitalized(localized(label))}${points === null ? "" : `: ${points}/${pointsMax}`}`, [question]);
+    const one = choose(`${capitalized(localized(label))}${points === null ? "" : `: ${points}/${pointsMax}`}`, [
+      question,
+    ]);
     if (isSettled) one.ariaPressed = String(reading === decision);
     const forAll = alike.length > 1 && !isSettled ? choose(t("For all {count}", { count: alike.length }), alike) : "";
     return element("div", { class: "term-actions" }, one, forAll);
