@@ -38,7 +38,7 @@ pub(super) fn assert_stored(acknowledged: &[Write], stored: &RangeResponse) {
 
 /// Writes new keys below `seq/`, one after another.
 pub(super) async fn write(client: Client, writer: u64, pause_ms: u64, acknowledged: Arc<Mutex<Vec<Write>>>) {
-    for number in 0_u64.. {
+    for number in 0..u64::MAX {
         let key = format!("seq/{writer}/{number}");
         if let Ok(response) = client.put(PutRequest::new(key.clone(), "x")).await {
             acknowledged.lock().push((key, response.header.revision));

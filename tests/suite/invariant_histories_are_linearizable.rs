@@ -72,7 +72,7 @@ pub(super) async fn make_random_calls(
     let mut rng = world.seed().stream(&format!("client/{number}"));
     let client = client.with_deadline(Duration::from_secs(2));
     let mut known = vec![None; usize::try_from(KEYS).unwrap()];
-    for turn in 1_u64.. {
+    for turn in 1..u64::MAX {
         let index = rng.gen_range(0..known.len());
         let key = format!("register/{index}");
         let value = number * 1_000_000 + turn;

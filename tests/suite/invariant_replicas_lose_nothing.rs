@@ -67,7 +67,7 @@ async fn write(client: Client, writer: u64, acknowledged: Arc<Mutex<Acknowledged
     let kind = config_maps();
     let counter = format!("counter-{writer}");
     create(&client, &counter).await;
-    for number in 0_u64.. {
+    for number in 0..u64::MAX {
         let name = format!("write-{writer}-{number}");
         create(&client, &name).await;
         acknowledged.lock().names.push(name);

@@ -14,7 +14,7 @@ fn invariant_watchers_miss_nothing() {
         let writer = world.component("writer");
         let client = etcd.client("writer");
         writer.spawn(async move {
-            for number in 0_u64.. {
+            for number in 0..u64::MAX {
                 let key = format!("seq/{}", number % 5);
                 let _unknown_is_fine = client.put(PutRequest::new(key, number.to_string())).await;
                 tokio::time::sleep(Duration::from_millis(20)).await;

@@ -53,7 +53,7 @@ impl Endpoint {
         let certificate = pem(["users", "user", "client-certificate-data"]);
         let chain = CertificateDer::pem_slice_iter(&certificate).map(Result::unwrap).collect();
         let key = PrivateKeyDer::from_pem_slice(&pem(["users", "user", "client-key-data"])).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(labkit_pki::tls::provider());
         let tls = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .unwrap()

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use base16ct::HexDisplay;
 use sha2::{Digest, Sha256};
 
 /// The folders of a crate that are not part of the product.
@@ -14,7 +15,7 @@ fn main() -> io::Result<()> {
         println!("cargo::rerun-if-changed={}", path.display());
         add(&mut digest, &path)?;
     }
-    println!("cargo::rustc-env=LABKIT_BUILD={:.8x}", digest.finalize());
+    println!("cargo::rustc-env=LABKIT_BUILD={:x}", HexDisplay(&digest.finalize()[..4]));
     Ok(())
 }
 

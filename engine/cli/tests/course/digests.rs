@@ -62,7 +62,7 @@ fn digests(report: &Report, recording: &GradedRun) -> String {
 }
 
 fn digest(value: &Value) -> String {
-    format!("{:.12x}", Sha256::digest(value.to_string()))
+    base16ct::lower::encode_string(&Sha256::digest(value.to_string())[..6])
 }
 
 /// Removes the texts that come from the lab's author, so that rewording a lab changes no digest.

@@ -7,6 +7,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 use std::{fs, thread};
 
+use base16ct::HexDisplay;
 use labkit_test_host::{isolated, reserve_port};
 use sha2::{Digest, Sha256};
 
@@ -30,7 +31,8 @@ pub fn release_files(binary: &str) -> Files {
     let mut gzip = isolated("gzip").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     gzip.stdin.take().unwrap().write_all(binary.as_bytes()).unwrap();
     let archive = gzip.wait_with_output().unwrap().stdout;
-    let checksums = SYSTEMS.map(|system| format!("{:x}  labkit-{system}.gz\n", Sha256::digest(&archive)));
+    let checksums =
+        SYSTEMS.map(|system| format!("{:x}  labkit-{system}.gz\n", HexDisplay(&Sha256::digest(&archive))));
     let mut files = Files::from(SYSTEMS.map(|system| (format!("labkit-{system}.gz"), archive.clone())));
     files.insert("SHA256SUMS".to_owned(), checksums.concat().into());
     files

@@ -70,7 +70,7 @@ impl Listener {
             .and_then(Iterator::collect)
             .map_err(|error| named(chain, error))?;
         let key = PrivateKeyDer::from_pem_file(key).map_err(|error| named(key, error))?;
-        let builder = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+        let builder = ServerConfig::builder_with_provider(Arc::new(labkit_pki::tls::provider()));
         let builder = builder.with_safe_default_protocol_versions().map_err(io::Error::other)?;
         let config =
             builder.with_no_client_auth().with_single_cert(certificates, key).map_err(io::Error::other)?;

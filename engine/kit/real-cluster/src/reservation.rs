@@ -133,7 +133,7 @@ impl Reservation {
 
     /// Keeps the reservation alive. This also notices an API server or an etcd that has stopped answering.
     pub async fn renew(self: Arc<Self>, outage: Outage) {
-        for count in 1_u64.. {
+        for count in 1..u64::MAX {
             tokio::time::sleep(RENEWAL_INTERVAL).await;
             if let Err(error) = self.set(RENEWALS, count.to_string()).await {
                 outage.report(error);

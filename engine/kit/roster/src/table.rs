@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use chardetng::EncodingDetector;
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{EUC_KR, Encoding};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
@@ -10,7 +10,7 @@ use labkit_text::{Text, text};
 use unicode_normalization::UnicodeNormalization;
 
 /// Separators of cells. Excel uses `;` where the comma is the decimal separator, and a tab for "Unicode Text".
-pub const SEPARATORS: [u8; 3] = [b';', b'\t', b','];
+pub const SEPARATORS: [u8; 3] = *b";\t,";
 
 /// Maximum size of a file, in bytes.
 pub const TABLE_BYTES_MAX: u64 = 32 << 20;
@@ -98,7 +98,7 @@ fn from_code_page(bytes: &[u8]) -> String {
     if let Some(text) = korean.filter(|text| is_paired && is_hangul(text)) {
         return text.into_owned();
     }
-    let mut detector = EncodingDetector::new();
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Allow);
     detector.feed(bytes, true);
-    detector.guess(None, false).decode_without_bom_handling(bytes).0.into_owned()
+    detector.guess(None, Utf8Detection::Deny).decode_without_bom_handling(bytes).0.into_owned()
 }

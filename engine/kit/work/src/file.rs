@@ -72,12 +72,12 @@ impl WorkFile {
         let mut file =
             OpenOptions::new().read(true).append(true).create(true).mode(0o600).open(&self.path)?;
         let size = file.metadata()?.len();
-        let mut last = [b'\n'];
+        let mut last = *b"\n";
         if size > 0 {
             file.read_exact_at(&mut last, size - 1)?;
         }
         let mut text = changes.to_text();
-        if last != [b'\n'] {
+        if last != *b"\n" {
             text.insert(0, '\n');
         }
         if let Err(error) = file.write_all(text.as_bytes()).and_then(|()| file.sync_data()) {

@@ -25,7 +25,7 @@ pub(crate) async fn run(context: Context) {
             queue.add(change.key, change.cause);
         }
     });
-    futures::join!(changes, run_workers(&queue, 1, |key| reconcile(&context, &store, key)));
+    futures::future::join(changes, run_workers(&queue, 1, |key| reconcile(&context, &store, key))).await;
 }
 
 /// Whether the request is for the client certificate of a kubelet, and nobody has decided about it.

@@ -24,7 +24,7 @@ pub(crate) async fn run(context: Context) {
             queue.add(change.key, change.cause);
         }
     });
-    futures::join!(changes, run_workers(&queue, 1, |key| reconcile(&context, key)));
+    futures::future::join(changes, run_workers(&queue, 1, |key| reconcile(&context, key))).await;
 }
 
 /// Returns the size that a bound claim requests, if its capacity is smaller.

@@ -139,7 +139,7 @@ fn to_map(id: u64, made: StructExpr, expected: Option<&str>) -> Result<MapExpr, 
         }
         let mut value = field.value;
         let inner = format!("{name}.{}", field.field);
-        replace(&mut value, Some(inner.as_str()).filter(|_| !is_patch))?;
+        replace(&mut value, (!is_patch).then_some(inner.as_str()))?;
         let key = IdedExpr { id: entry.id, expr: Expr::Literal(LiteralValue::String(field.field.into())) };
         entry.expr = EntryExpr::MapEntry(MapEntryExpr { key, value, optional: field.optional });
     }

@@ -208,7 +208,7 @@ impl Certificate {
 
     /// Whether this authority has issued the certificate.
     pub fn is_signed_by(&self, authority: &Certificate) -> bool {
-        let algorithms = rustls::crypto::ring::default_provider().signature_verification_algorithms.all;
+        let algorithms = crate::tls::provider().signature_verification_algorithms.all;
         algorithms.iter().any(|algorithm| {
             algorithm.verify_signature(&authority.public_key, &self.signed, &self.signature).is_ok()
         })

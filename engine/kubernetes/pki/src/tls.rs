@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 use rustls::server::WebPkiClientVerifier;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
@@ -18,6 +19,12 @@ pub enum ClientAuth {
     Optional,
 }
 
+/// Returns the algorithms for TLS and for signatures.
+#[expect(deprecated, reason = "rustls's other provider does not build for the engine in a browser")]
+pub fn provider() -> CryptoProvider {
+    rustls::crypto::ring::default_provider()
+}
+
 /// Returns a server configuration with the server's certificate, the CA of its clients, and its ALPN protocols.
 pub fn server_config(
     clients: &Authority,
@@ -29,7 +36,7 @@ pub fn server_config(
     roots
         .add(CertificateDer::from(clients.cert_der().to_vec()))
         .expect("an authority's certificate is a root");
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(provider());
     let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider.clone());
     let verifier = match auth {
         ClientAuth::Required => verifier,
@@ -49,7 +56,7 @@ impl Leaf {
     pub fn certified_key(&self) -> Arc<CertifiedKey> {
         let chain = vec![CertificateDer::from(self.cert_der.clone())];
         let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(self.key_der.clone()));
-        let provider = rustls::crypto::ring::default_provider();
+        let provider = provider();
         Arc::new(CertifiedKey::from_der(chain, key, &provider).expect("the key belongs to the certificate"))
     }
 }

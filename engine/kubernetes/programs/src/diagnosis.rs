@@ -186,12 +186,11 @@ pub(crate) fn warnings(source: &str) -> Vec<Text> {
             )
         } else if FROM_THE_END.is_match(code) {
             text!("A negative index gives undefined. For the last item, use list.at(-1).")
-        } else if let Some(name) = asynchronous.iter().find(|name| is_tested(code, name)) {
+        } else {
+            let name = asynchronous.iter().find(|name| is_tested(code, name))?;
             text!(
                 "{name} is async, so it returns a promise, which always counts as true. Write await before the call."
             )
-        } else {
-            return None;
         };
         Some(with_excerpt(&text!("line {number}"), &message, (number, line)))
     };

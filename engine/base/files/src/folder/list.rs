@@ -85,5 +85,5 @@ pub(super) fn is_inside(name: &Path) -> bool {
 }
 
 fn digest(content: &[u8]) -> String {
-    format!("{:x}", Sha256::digest(content))
+    base16ct::lower::encode_string(&Sha256::digest(content))
 }

@@ -32,7 +32,7 @@ impl Token {
 
     /// Derives a secret that does not reveal the token, because a projector shows the address of a page.
     pub fn key_for_reading(&self) -> Token {
-        Token(format!("{:x}", Sha1::digest(&self.0)))
+        Token(base16ct::lower::encode_string(&Sha1::digest(&self.0)))
     }
 
     /// Refuses any other token. The time of the comparison does not depend on the position of a difference.

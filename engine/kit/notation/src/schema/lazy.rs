@@ -76,12 +76,12 @@ struct Reference {
     target: String,
 }
 
-impl Keyword for Reference {
-    fn validate<'i>(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
+impl<'i> Keyword<'i> for Reference {
+    fn validate(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
         if self.is_valid(instance) { Ok(()) } else { Err(ValidationError::custom(&self.target)) }
     }
 
-    fn is_valid(&self, instance: &Value) -> bool {
+    fn is_valid(&self, instance: &'i Value) -> bool {
         self.schema.upgrade().is_some_and(|schema| schema.validator(&self.target).is_valid(instance))
     }
 }

@@ -57,12 +57,12 @@ impl OneOfFields {
     }
 }
 
-impl Keyword for OneOfFields {
-    fn validate<'i>(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
+impl<'i> Keyword<'i> for OneOfFields {
+    fn validate(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
         self.problem(instance).map_or(Ok(()), |message| Err(ValidationError::custom(message.en)))
     }
 
-    fn is_valid(&self, instance: &Value) -> bool {
+    fn is_valid(&self, instance: &'i Value) -> bool {
         self.problem(instance).is_none()
     }
 }

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use base16ct::HexDisplay;
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, StatusCode};
 use jiff::Timestamp;
@@ -304,7 +305,7 @@ pub(crate) fn status_body(encoding: Encoding, status: &Status) -> Bytes {
 
 /// Returns a response with an ETag, or 304 if the client has the current body.
 pub(crate) fn with_etag(headers: &HeaderMap, content_type: &str, body: Bytes) -> Response {
-    let etag = format!("\"{:X}\"", Sha256::digest(&body));
+    let etag = format!("\"{:X}\"", HexDisplay(&Sha256::digest(&body)));
     let etag = HeaderValue::from_str(&etag).expect("quotes and hexadecimal digits");
     not_modified(headers, content_type, &etag).unwrap_or_else(|| {
         let mut response = full_response(StatusCode::OK, content_type, body);

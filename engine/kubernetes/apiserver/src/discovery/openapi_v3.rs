@@ -37,7 +37,7 @@ static ENTRIES: LazyLock<Vec<(String, Value)>> = LazyLock::new(|| {
 
 fn entry(served: &ServedKinds, group: &str, version: &str) -> (String, Value) {
     let path = path_of(group, version);
-    let hash = format!("{:X}", Sha256::digest(document(served, group, version)));
+    let hash = base16ct::upper::encode_string(&Sha256::digest(document(served, group, version)));
     let entry = json!({"serverRelativeURL": format!("/openapi/v3/{path}?hash={hash}")});
     (path, entry)
 }

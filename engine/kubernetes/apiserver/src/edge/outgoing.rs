@@ -87,7 +87,7 @@ fn tls(
     ca_bundle: &[u8],
     credentials: &Credentials,
 ) -> Result<ClientConfig, String> {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(labkit_pki::tls::provider());
     let verifier =
         BundleVerifier { clock: clock.clone(), host: host.to_owned(), ca_bundle: ca_bundle.to_vec() };
     let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();

@@ -47,12 +47,11 @@ impl ServerTls {
         more_names: &[DistinguishedName],
     ) -> ServerTls {
         let authorities = [clients.0.root_hint_subjects(), more_names].concat();
-        let mut config =
-            ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
-                .with_safe_default_protocol_versions()
-                .expect("ring speaks the default versions")
-                .with_client_cert_verifier(Arc::new(KeyVerifier { authorities }))
-                .with_cert_resolver(certificate);
+        let mut config = ServerConfig::builder_with_provider(Arc::new(labkit_pki::tls::provider()))
+            .with_safe_default_protocol_versions()
+            .expect("ring speaks the default versions")
+            .with_client_cert_verifier(Arc::new(KeyVerifier { authorities }))
+            .with_cert_resolver(certificate);
         config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
         ServerTls { config: Arc::new(config), clients }
     }

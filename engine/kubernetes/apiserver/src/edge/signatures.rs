@@ -7,7 +7,7 @@ macro_rules! verify_signatures {
         verify_signatures!(verify_tls13_signature);
 
         fn supported_verify_schemes(&self) -> Vec<rustls::SignatureScheme> {
-            rustls::crypto::ring::default_provider().signature_verification_algorithms.supported_schemes()
+            labkit_pki::tls::provider().signature_verification_algorithms.supported_schemes()
         }
     };
     ($method:ident) => {
@@ -17,7 +17,7 @@ macro_rules! verify_signatures {
             certificate: &rustls::pki_types::CertificateDer<'_>,
             signature: &rustls::DigitallySignedStruct,
         ) -> Result<rustls::client::danger::HandshakeSignatureValid, rustls::Error> {
-            let algorithms = rustls::crypto::ring::default_provider().signature_verification_algorithms;
+            let algorithms = labkit_pki::tls::provider().signature_verification_algorithms;
             rustls::crypto::$method(message, certificate, signature, &algorithms).or_else(|error| {
                 let candidates = algorithms.mapping.iter().find(|(scheme, _)| *scheme == signature.scheme);
                 let is_valid = $crate::auth::authn::client_certificate::version_1(certificate)

@@ -35,7 +35,7 @@ impl ContinueToken {
         };
         let bytes = URL_SAFE_NO_PAD.decode(token).map_err(|error| {
             let at = match error {
-                DecodeError::InvalidByte(at, _) | DecodeError::InvalidLastSymbol(at, _) => at,
+                DecodeError::InvalidByte(at, _) | DecodeError::InvalidLastSymbol { offset: at, .. } => at,
                 DecodeError::InvalidLength(_) | DecodeError::InvalidPadding => token.len() / 4 * 4,
             };
             refuse(&format!("illegal base64 data at input byte {at}"))

@@ -17,7 +17,8 @@ pub(crate) async fn run(context: Context) {
             queue.add(change.key, change.cause);
         }
     });
-    futures::join!(changes, run_workers(&queue, 1, |key| reconcile(&context, &store, &queue, key)));
+    futures::future::join(changes, run_workers(&queue, 1, |key| reconcile(&context, &store, &queue, key)))
+        .await;
 }
 
 async fn reconcile(

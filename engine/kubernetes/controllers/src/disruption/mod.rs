@@ -43,7 +43,7 @@ pub(crate) async fn run(context: Context) {
         controller.scales.synced().await;
         let budgets = run_workers(&controller.queue, 1, |key| controller.reconcile(key));
         let stale_pods = run_workers(&controller.stale_pods, 1, |key| controller.reset_stale_condition(key));
-        futures::join!(budgets, stale_pods)
+        futures::future::join(budgets, stale_pods).await
     };
     futures::join!(budget_changes, pod_changes, reconciles);
 }

@@ -50,11 +50,12 @@ pub(crate) async fn run(context: Context) {
         }
     });
     let workers = collector.context.config.concurrent_gc_syncs;
-    futures::join!(
+    futures::future::join3(
         join_all(process_events),
         custom::watch_definitions(&collector),
-        run_workers(&collector.queue, workers, |task| collector.execute(task))
-    );
+        run_workers(&collector.queue, workers, |task| collector.execute(task)),
+    )
+    .await;
 }
 
 /// Returns the kinds that the API server serves and that can be deleted. Custom kinds are watched as long as their

@@ -66,10 +66,11 @@ pub(crate) async fn run(context: Context) {
     let reconciles = async {
         jobs.synced().await;
         pods.synced().await;
-        futures::join!(
+        futures::future::join(
             run_workers(&controller.queue, workers, |key| controller.reconcile(key)),
             run_workers(&controller.orphans, workers, |key| controller.release_orphan(key)),
         )
+        .await
     };
     futures::join!(job_changes, pod_changes, reconciles);
 }

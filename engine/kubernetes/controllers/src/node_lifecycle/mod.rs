@@ -56,13 +56,15 @@ pub(crate) async fn run(context: Context) {
         nodes.synced().await;
         pods.synced().await;
         leases.synced().await;
-        futures::join!(
+        futures::future::join4(
             controller.monitor(),
             controller.taint_no_execute(),
-            run_workers(&controller.condition_taints, UPDATE_WORKERS, |node| controller
-                .taint_no_schedule(node)),
+            run_workers(&controller.condition_taints, UPDATE_WORKERS, |node| {
+                controller.taint_no_schedule(node)
+            }),
             run_workers(&controller.assigned_pods, UPDATE_WORKERS, |pod| controller.pod_assigned(pod)),
         )
+        .await
     };
     futures::join!(node_changes, pod_changes, passes);
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use base16ct::HexDisplay;
 use k8s_openapi::api::core::v1::{Node, PersistentVolume, Pod};
 use labkit_api::{Object, ObjectKey};
 use labkit_client::Store;
@@ -36,7 +37,7 @@ impl Attachment {
     pub fn new(volume: Arc<PersistentVolume>, node: &str) -> Option<Attachment> {
         let csi = volume.spec.as_ref()?.csi.as_ref()?;
         let (driver, handle) = (csi.driver.clone(), &csi.volume_handle);
-        let name = format!("csi-{:x}", Sha256::digest(format!("{handle}{driver}{node}")));
+        let name = format!("csi-{:x}", HexDisplay(&Sha256::digest(format!("{handle}{driver}{node}"))));
         let unique_name = format!("kubernetes.io/csi/{driver}^{handle}");
         Some(Attachment { name, unique_name, driver, node: node.to_owned(), volume })
     }

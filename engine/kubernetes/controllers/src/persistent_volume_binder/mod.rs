@@ -62,7 +62,7 @@ pub(crate) async fn run(context: Context) {
         pods.synced().await;
         let claims = run_workers(&controller.claim_queue, 1, |key| controller.reconcile_claim(key));
         let volumes = run_workers(&controller.volume_queue, 1, |key| controller.reconcile_volume(key));
-        futures::join!(claims, volumes)
+        futures::future::join(claims, volumes).await
     };
     futures::join!(claim_changes, volume_changes, controller.resync(), reconciles);
 }

@@ -65,9 +65,9 @@ struct ResourceQuotas {
 
 impl ResourceQuotas {
     async fn resync(&self) {
-        for period in 1_u32.. {
+        for period in (1..=PERIODS_PER_RESYNC).cycle() {
             tokio::time::sleep(DISCOVERY_PERIOD).await;
-            if period.is_multiple_of(PERIODS_PER_RESYNC) {
+            if period == PERIODS_PER_RESYNC {
                 self.quotas.list().iter().for_each(|quota| self.queue.add(key(&**quota), None));
             } else {
                 let incomplete = self.incomplete.lock().clone();

@@ -38,7 +38,7 @@ pub(crate) async fn run(context: Context) {
     let node_changes = for_each_change(node_changes, |change| controller.node_changed(&change));
     let pod_changes = for_each_change(pod_changes, |change| controller.pod_changed(&change));
     let deletions = run_workers(&controller.due, WORKERS, |pod| controller.delete(pod));
-    futures::join!(node_changes, pod_changes, controller.queue_due_pods(), deletions);
+    futures::future::join4(node_changes, pod_changes, controller.queue_due_pods(), deletions).await;
 }
 
 struct TaintEviction {

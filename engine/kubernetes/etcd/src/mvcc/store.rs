@@ -85,7 +85,7 @@ impl Dump {
     /// dump.
     pub fn chunk(&self, from: usize, bytes: usize) -> (Vec<u8>, Option<usize>) {
         fn write(out: &mut Vec<u8>, value: &impl Serialize) {
-            *out = postcard::to_extend(value, std::mem::take(out)).expect("our own types can be written");
+            postcard::to_extend(value, out).expect("our own types can be written");
         }
         let mut out = Vec::with_capacity(bytes + bytes / 8);
         if from == 0 {

@@ -353,7 +353,7 @@ fn a_copy_made_during_writes_contains_the_original_state() {
     write.delete("key/3".into());
     write.end();
     store.compact(20).unwrap();
-    let expected = postcard::to_stdvec(&store.dump()).unwrap();
+    let expected = postcard::to_vec(&store.dump()).unwrap();
     let (revision, leases, admin) = (store.revision(), store.leases.clone(), store.admin.clone());
     let (mut versions, mut last) = (Vec::new(), None);
     for n in 0.. {

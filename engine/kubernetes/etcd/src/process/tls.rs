@@ -37,7 +37,7 @@ impl TlsFiles {
     /// Returns the configuration for a listener.
     pub fn server(&self) -> Result<Arc<ServerConfig>, TlsError> {
         let (chain, key) = self.identity()?.ok_or(TlsError::Missing("a certificate and its key"))?;
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = provider();
         let config =
             ServerConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions()?;
         let config = match &self.trusted_ca {
@@ -59,7 +59,7 @@ impl TlsFiles {
     /// set.
     pub fn client(&self) -> Result<Arc<ClientConfig>, TlsError> {
         let path = self.trusted_ca.as_ref().ok_or(TlsError::Missing("a trusted CA to verify peers"))?;
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = provider();
         let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
         let config = config.with_root_certificates(roots(path)?);
         Ok(Arc::new(match self.identity()? {
@@ -92,4 +92,9 @@ fn roots(path: &Path) -> Result<RootCertStore, TlsError> {
         roots.add(certificate)?;
     }
     Ok(roots)
+}
+
+#[expect(deprecated, reason = "all of labkit uses ring, because the engine in a browser has to")]
+fn provider() -> Arc<rustls::crypto::CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
 }

@@ -260,7 +260,7 @@ async fn read_message(reader: &mut (impl AsyncRead + Unpin)) -> io::Result<(u64,
 }
 
 fn encode(message: &impl Serialize) -> Bytes {
-    postcard::to_stdvec(message).expect("our own types can be written").into()
+    postcard::to_vec(message).expect("our own types can be written").into()
 }
 
 fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {

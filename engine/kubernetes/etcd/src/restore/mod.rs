@@ -33,7 +33,7 @@ pub(crate) async fn create_member(
         last_log_id: Some(first),
         last_membership: Membership::new(Some(first), membership),
     };
-    let data = postcard::to_stdvec(dump).expect("our own types can be written");
+    let data = postcard::to_vec(dump).expect("our own types can be written");
     let (snapshots, _) = Snapshots::open(disk).await?;
     snapshots.store(&meta, Source::Bytes(Arc::new(data))).await
 }

@@ -213,7 +213,7 @@ pub(crate) fn check_cluster(snapshot: &Snapshot, expected: u64) -> Result<(), Wa
 
 /// Encodes the part of the file between the checksum and the store.
 fn head(meta: &Meta) -> Vec<u8> {
-    let meta = postcard::to_stdvec(meta).expect("our own types can be written");
+    let meta = postcard::to_vec(meta).expect("our own types can be written");
     let length = u32::try_from(meta.len()).expect("the members are few");
     [&length.to_le_bytes()[..], &meta].concat()
 }

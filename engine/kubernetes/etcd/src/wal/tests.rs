@@ -430,7 +430,7 @@ fn small_snapshot() -> Vec<u8> {
         write.end();
     }
     let meta = snapshot::Meta { last_log_id: Some(log_id(2, 9)), ..Default::default() };
-    snapshot::close(&meta, &postcard::to_stdvec(&store.dump()).unwrap())
+    snapshot::close(&meta, &postcard::to_vec(&store.dump()).unwrap())
 }
 
 #[test]

@@ -160,7 +160,7 @@ impl Wal {
         let before = self.unwritten.len();
         self.chain = frame::write(&mut self.unwritten, self.chain, |out| {
             out.push(kind as u8);
-            postcard::to_io(content, out).expect("our own types can be written");
+            postcard::to_extend(content, out).expect("our own types can be written");
         });
         self.length += self.unwritten.len() - before;
     }

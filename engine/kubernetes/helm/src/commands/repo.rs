@@ -148,7 +148,7 @@ async fn index(helm: &Helm) -> Result {
             let mut chart = Chart::from_archive(&archive).map_err(|cause| cause.during(&path))?;
             let url = helm.flags.value("url").map(|base| format!("{}/{name}", base.trim_end_matches('/')));
             chart.metadata["created"] = now.as_str().into();
-            chart.metadata["digest"] = format!("{:x}", Sha256::digest(&archive)).into();
+            chart.metadata["digest"] = base16ct::lower::encode_string(&Sha256::digest(&archive)).into();
             chart.metadata["urls"] = json!([url.unwrap_or(name)]);
             charts.push(chart);
         }

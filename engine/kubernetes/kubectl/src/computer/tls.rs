@@ -38,7 +38,7 @@ pub(super) struct Tls {
 
 impl Tls {
     pub fn new(endpoint: &Endpoint, clock: &Clock) -> Result<Tls, String> {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(labkit_pki::tls::provider());
         let name = endpoint.server_name.clone().unwrap_or_else(|| endpoint.host.clone());
         let builder =
             ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
+use base16ct::HexDisplay;
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::{Namespace, Service};
 use k8s_openapi::api::discovery::v1::EndpointSlice;
@@ -139,7 +140,7 @@ impl DnsServer {
         if corefile.reload.is_some() {
             container.print(&format!(
                 "[INFO] plugin/reload: Running configuration SHA512 = {:x}",
-                Sha512::digest(text)
+                HexDisplay(&Sha512::digest(text))
             ));
         }
         *self.plugins.lock() = Arc::new(Plugins::new(corefile));

@@ -217,7 +217,7 @@ impl PodWorkers {
         let others = self.workers.values().filter_map(|worker| worker.share.as_ref());
         let refusal = admission::refusal(&self.kubelet.allocatable, &share, others);
         let refusal = refusal.or_else(|| sysctls::refusal(pod.spec.as_ref()?));
-        let share = Some(share).filter(|_| refusal.is_none());
+        let share = refusal.is_none().then_some(share);
         let (inbox, events) = mpsc::unbounded_channel();
         let id = pod_id(pod, key, is_static);
         let uid = id.uid.clone();

@@ -12,9 +12,9 @@ type Hash = fn(&[u8]) -> String;
 pub(super) async fn run(call: &Call<'_>) -> CommandResult {
     let bits = call.options.value("a").unwrap_or(call.name().trim_matches(char::is_alphabetic));
     let hash: Hash = match bits {
-        "" | "1" => |bytes| format!("{:x}", Sha1::digest(bytes)),
-        "256" => |bytes| format!("{:x}", Sha256::digest(bytes)),
-        "512" => |bytes| format!("{:x}", Sha512::digest(bytes)),
+        "" | "1" => |bytes| base16ct::lower::encode_string(&Sha1::digest(bytes)),
+        "256" => |bytes| base16ct::lower::encode_string(&Sha256::digest(bytes)),
+        "512" => |bytes| base16ct::lower::encode_string(&Sha512::digest(bytes)),
         _ => {
             return call.refuse(Gap::only("shasum", "-a 1, -a 256, -a 512")).await;
         }

@@ -107,7 +107,7 @@ impl Shell {
         let mut jobs = self.listed_jobs().into_iter().rev();
         let found = match name.strip_prefix('%').unwrap_or(name) {
             "" | "%" | "+" => jobs.next(),
-            "-" => jobs.take(2).last(),
+            "-" => jobs.take(2).next_back(),
             text => match (text.parse::<usize>(), text.strip_prefix('?')) {
                 (Ok(number), _) => jobs.find(|job| job.number == Some(number)),
                 (_, Some(part)) => jobs.find(|job| job.text.contains(part)),

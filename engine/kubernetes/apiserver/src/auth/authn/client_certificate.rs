@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base16ct::HexDisplay;
 use jiff::Timestamp;
 use labkit_api::UserInfo;
 use labkit_client::Request;
@@ -41,7 +42,7 @@ impl ClientAuthorities {
             let added = certificate.ok().and_then(|certificate| roots.add(certificate).ok());
             added.ok_or("x509: malformed certificate")?;
         }
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(labkit_pki::tls::provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider).build();
         let empty = |_| "data does not contain any valid RSA or ECDSA certificates".to_owned();
         let all = CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect();
@@ -49,7 +50,7 @@ impl ClientAuthorities {
     }
 
     fn have_signed(&self, certificate: &X509Certificate<'_>) -> bool {
-        let algorithms = rustls::crypto::ring::default_provider().signature_verification_algorithms.all;
+        let algorithms = labkit_pki::tls::provider().signature_verification_algorithms.all;
         let (signed, signature) = (certificate.tbs_certificate.as_ref(), &certificate.signature_value.data);
         let authorities = self.1.iter().filter_map(|der| X509Certificate::from_der(der).ok());
         authorities.filter(|(_, authority)| authority.subject() == certificate.issuer()).any(
@@ -162,6 +163,7 @@ fn subject(certificate: &X509Certificate<'_>, der: &[u8]) -> UserInfo {
     let name = subject.iter_common_name().last().and_then(|name| name.as_str().ok());
     let groups: Vec<&str> = subject.iter_organization().filter_map(|group| group.as_str().ok()).collect();
     let mut user = UserInfo::new(name.unwrap_or_default(), &groups);
-    user.extra.insert(CREDENTIAL_ID.to_owned(), vec![format!("X509SHA256={:x}", Sha256::digest(der))]);
+    user.extra
+        .insert(CREDENTIAL_ID.to_owned(), vec![format!("X509SHA256={:x}", HexDisplay(&Sha256::digest(der)))]);
     user
 }

@@ -43,7 +43,7 @@ pub(crate) fn verify(
     roots.add_parsable_certificates(trusted);
     let seconds = u64::try_from(now.as_second()).unwrap_or_default();
     let now = UnixTime::since_unix_epoch(Duration::from_secs(seconds));
-    let algorithms = rustls::crypto::ring::default_provider().signature_verification_algorithms.all;
+    let algorithms = labkit_pki::tls::provider().signature_verification_algorithms.all;
     verify_server_cert_signed_by_trust_anchor(&certificate, &roots, intermediates, now, algorithms)
         .map_err(|_| failed("certificate signed by unknown authority".to_owned()))
 }

@@ -2,11 +2,11 @@
 //! and its key, as in `k8s:enc:aescbc:v1:key1:`. The nonce and the ciphertext follow.
 
 use aes::cipher::block_padding::Pkcs7;
-use aes::cipher::{BlockDecryptMut, BlockEncryptMut, KeyInit, KeyIvInit};
+use aes::cipher::{BlockModeDecrypt, BlockModeEncrypt, KeyIvInit};
 use aes::{Aes128, Aes192, Aes256};
 use bytes::Bytes;
 use crypto_secretbox::XSalsa20Poly1305;
-use crypto_secretbox::aead::Aead;
+use crypto_secretbox::aead::{Aead, KeyInit};
 use ring::{aead, hmac};
 
 const PREFIX: &str = "k8s:enc:";
@@ -64,7 +64,7 @@ impl Cipher {
                 Some(
                     cbc::Encryptor::<Aes>::new_from_slices(secret, nonce)
                         .ok()?
-                        .encrypt_padded_vec_mut::<Pkcs7>(plain),
+                        .encrypt_padded_vec::<Pkcs7>(plain),
                 )
             }),
             Cipher::AesGcm => {
@@ -83,7 +83,7 @@ impl Cipher {
             Cipher::AesCbc => with_aes!(secret, Aes, {
                 cbc::Decryptor::<Aes>::new_from_slices(secret, nonce)
                     .ok()?
-                    .decrypt_padded_vec_mut::<Pkcs7>(sealed)
+                    .decrypt_padded_vec::<Pkcs7>(sealed)
                     .ok()
             }),
             Cipher::AesGcm => {

@@ -128,7 +128,7 @@ async fn upgrade_control_plane(
 ) -> Outcome {
     let version = options.version;
     kubeadm.say("[upgrade/preflight] Pulling the images of the control plane").await?;
-    let not_found = Some("not found".to_owned()).filter(|_| !version.is_released());
+    let not_found = (!version.is_released()).then(|| "not found".to_owned());
     if let Some(why) = kubeadm.machine.runtime_error().or(not_found) {
         let name = image(SystemComponent::ApiServer, version);
         return Err(format!("[ERROR ImagePull]: failed to pull image {name}: {why}").into());

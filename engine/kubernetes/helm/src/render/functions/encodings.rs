@@ -32,12 +32,14 @@ pub(super) const FUNCTIONS: &[Function] = &[
         Ok(decoded.map_or_else(|_| Data::text("illegal base64 data"), Data::text))
     }),
     function("adler32sum", &[Text], |given| Ok(Data::text(adler32(&given.get(0).bytes()).to_string()))),
-    function("sha1sum", &[Text], |given| Ok(Data::text(format!("{:x}", Sha1::digest(given.get(0).bytes()))))),
+    function("sha1sum", &[Text], |given| {
+        Ok(Data::text(base16ct::lower::encode_string(&Sha1::digest(given.get(0).bytes()))))
+    }),
     function("sha512sum", &[Text], |given| {
-        Ok(Data::text(format!("{:x}", Sha512::digest(given.get(0).bytes()))))
+        Ok(Data::text(base16ct::lower::encode_string(&Sha512::digest(given.get(0).bytes()))))
     }),
     function("sha256sum", &[Text], |given| {
-        Ok(Data::text(format!("{:x}", Sha256::digest(given.get(0).bytes()))))
+        Ok(Data::text(base16ct::lower::encode_string(&Sha256::digest(given.get(0).bytes()))))
     }),
 ];
 
