@@ -36,7 +36,7 @@ pub(crate) fn compile_error(source: &str, errors: &cel::ParseErrors) -> ExprErro
 }
 
 /// Returns the error with its position in the source.
-pub(crate) fn located(program: &cel::Program, error: TypeError) -> ExprError {
-    let start = program.source_info().offset_for(error.id).map(|(start, _)| start as usize);
+pub(crate) fn located(positions: &cel::common::ast::SourceInfo, error: TypeError) -> ExprError {
+    let start = positions.offset_for(error.id).map(|(start, _)| start as usize);
     ExprError::Compile { message: error.message, offset: start }
 }

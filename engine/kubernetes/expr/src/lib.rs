@@ -122,14 +122,14 @@ impl Environment {
             return refused("the expression is empty".to_owned());
         }
         limits::check(source)?;
-        let program = self.env.compile(source).map_err(|errors| compile_error(source, &errors))?;
-        let uses = free_variables::of(program.expression()).into_iter();
+        let parsed = limits::parser(&self.env).parse_with_source_info(source);
+        let (mut tree, positions) = parsed.map_err(|errors| compile_error(source, &errors))?;
+        let uses = free_variables::of(&tree).into_iter();
         let uses: Arc<[_]> = uses.map(|(name, field)| (name.to_owned(), field.map(str::to_owned))).collect();
         let variables = uses.chunk_by(|one, next| one.0 == next.0).map(|same| same[0].0.clone()).collect();
-        let mut tree = program.expression().clone();
         if let Some(result) = self.result {
             initializers::check_result(&tree, result).map_err(ExprError::ResultType)?;
-            initializers::replace_all(&mut tree).map_err(|error| located(&program, error))?;
+            initializers::replace_all(&mut tree).map_err(|error| located(&positions, error))?;
         }
         Ok(Expression {
             source: source.to_owned(),
@@ -350,6 +350,7 @@ mod tests {
     #[test]
     fn long_and_deeply_nested_sources_are_rejected() {
         let environment = Environment::new();
+        assert!(environment.compile(&format!("1{}", "+1".repeat(250))).is_ok());
         assert!(environment.compile(&"1+".repeat(5000)).is_err());
         assert!(environment.compile(&format!("{}1{}", "(".repeat(100), ")".repeat(100))).is_err());
     }

@@ -1,6 +1,9 @@
 //! Limits the length and the depth of an expression before it is parsed. The parser, the checker and the evaluator are
 //! recursive, so the depth is measured on the text. Counterpart: the limits of cel-go's `parser`.
 
+use cel::Env;
+use cel::parser::Parser;
+
 use crate::ExprError;
 
 const CODE_POINTS_MAX: usize = 100_000;
@@ -9,6 +12,8 @@ const CODE_POINTS_MAX: usize = 100_000;
 const DEPTH_MAX: usize = 250;
 /// Maximum nesting of brackets. Each level takes a dozen calls in the parser.
 const NESTING_MAX: usize = 64;
+/// Maximum nesting of brackets and conditionals together, which the stack of a thread allows.
+const SUBEXPRESSIONS_MAX: usize = 96;
 
 /// The text between a pair of brackets, as far as it has been read.
 #[derive(Default)]
@@ -44,6 +49,11 @@ impl Level {
             _ => (self.operators, self.operand) = (self.operators + 1, 0),
         }
     }
+}
+
+/// Returns a parser for all that [`check`] accepts. By default, it refuses chains that Kubernetes accepts.
+pub(crate) fn parser(env: &Env) -> Parser {
+    env.parser().max_recursion_depth((DEPTH_MAX + NESTING_MAX) as u16)
 }
 
 fn refused(message: String, offset: Option<usize>) -> ExprError {
@@ -90,7 +100,8 @@ pub(crate) fn check(source: &str) -> Result<(), ExprError> {
         if outer.len() > NESTING_MAX {
             return Err(refused(format!("expression recursion limit exceeded: {NESTING_MAX}"), None));
         }
-        if level.measure() > DEPTH_MAX {
+        let around: usize = outer.iter().map(|around: &Level| 1 + around.conditionals).sum();
+        if level.measure() > DEPTH_MAX || around + level.conditionals > SUBEXPRESSIONS_MAX {
             return Err(refused("max recursion depth exceeded".to_owned(), None));
         }
     }

@@ -33,7 +33,7 @@ pub fn with_position(source: &str, message: &str, offset: Option<usize>) -> Stri
 /// Formats the first syntax error.
 pub(super) fn syntax(source: &str, errors: &ParseErrors) -> String {
     let first = errors.errors.iter().find(|error| error.pos.0 > 0 && !error.msg.contains("recovery attempt"));
-    // The parser has a limit of its own, which a long chain of conditionals reaches.
+    // The parser has a limit of its own, which text that is no expression can reach.
     let first = first.filter(|error| !error.msg.contains("Recursion limit"));
     let Some(first) = first else { return with_position(source, "max recursion depth exceeded", None) };
     let lines = source.split_inclusive('\n').take(first.pos.0.unsigned_abs() - 1);

@@ -13,7 +13,7 @@ static COMMON: LazyLock<Env> = LazyLock::new(|| environment(false));
 static WITH_BIND: LazyLock<Env> = LazyLock::new(|| environment(true));
 
 pub(super) fn parser(dialect: Dialect) -> Parser {
-    if dialect == Dialect::DeviceSelectors { WITH_BIND.parser() } else { COMMON.parser() }
+    crate::limits::parser(if dialect == Dialect::DeviceSelectors { &WITH_BIND } else { &COMMON })
 }
 
 fn environment(has_bind: bool) -> Env {

@@ -174,6 +174,7 @@ fn a_loop_costs_its_body_for_each_element() {
 fn long_and_deep_expressions_are_checked() {
     let conditionals = format!("{}1", "true ? 1 : ".repeat(100));
     assert_eq!(checked(&conditionals).unwrap_err(), "ERROR: <input>:-1:0: max recursion depth exceeded");
+    has_type(&format!("{}1", "true ? 1 : ".repeat(96)), "int");
     has_type(&format!("{}true", "self.days > 1 && ".repeat(500)), "bool");
     has_type(&format!("1{}", " + 1".repeat(250)), "int");
     has_type(&format!("[1]{}.size()", ".map(x, {x: x})".repeat(100)), "int");
