@@ -43,6 +43,8 @@ mod trials;
 mod variants;
 mod verbs;
 
+use labkit_test_translations as _;
+
 use std::path::{Path, PathBuf};
 
 use labkit_cluster::Cluster;

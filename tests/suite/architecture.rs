@@ -19,6 +19,7 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("sim", &["edition"]),
             ("flags", &["sim"]),
             ("text", &[]),
+            ("translations", &["text"]),
             ("gaps", &["sim", "text"]),
             ("templates", &["text"]),
             ("files", &["text"]),
@@ -161,9 +162,10 @@ fn crates_depend_only_on_what_their_arrows_reach() {
             if *name == "text" {
                 allowed.insert("placeholders");
             }
-            // Every edit rebuilds the crates that use it.
+            // Every edit rebuilds the crates that use `stamp`, and every translated message those that use `translations`.
             if !group.is_empty() {
                 allowed.remove("stamp");
+                allowed.remove("translations");
             }
             let used = dependencies(&folder(group, name));
             let ours = used.iter().filter_map(|dependency| dependency.strip_prefix("labkit-"));

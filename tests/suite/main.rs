@@ -24,3 +24,5 @@ mod short_runs;
 mod stores;
 mod support;
 mod timed_out_write;
+
+use labkit_test_translations as _;

@@ -23,6 +23,9 @@ mod random;
 mod real_cluster;
 mod terminal;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
@@ -36,6 +39,7 @@ use labkit_work::Release;
 
 fn main() -> ExitCode {
     Release::set_build(labkit_stamp::BUILD);
+    labkit_translations::supply();
     let mut command_line: Vec<_> = std::env::args_os().collect();
     if command_line.first().is_some_and(|program| Path::new(program).ends_with("ssh")) {
         command_line = commands::ssh::command_line(&command_line[1..]);

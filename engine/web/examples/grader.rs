@@ -24,6 +24,7 @@ struct Job {
 #[unsafe(no_mangle)]
 pub extern "C" fn run() {
     Release::set_build(labkit_stamp::BUILD);
+    labkit_translations::supply();
     let job: Job = serde_json::from_reader(std::io::stdin().lock()).expect("the test sends a job");
     let files = MemoryFiles(job.files);
     let lab = load_lab(&files, &job.lab).expect("the lab is valid");

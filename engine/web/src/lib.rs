@@ -37,7 +37,7 @@ thread_local!(static LAB: RefCell<Option<WorkerLab>> = const { RefCell::new(None
 /// Prepares a lab. The input is the page's `start` message and then, except for the playground, the lab's files.
 #[unsafe(no_mangle)]
 pub extern "C" fn start() {
-    labkit_work::Release::set_build(BUILD);
+    set_up();
     let input = input();
     let start = match Start::parse(&input[0]) {
         Ok(start) => start,
@@ -86,7 +86,7 @@ pub extern "C" fn turn() -> i32 {
 /// separated by spaces, and the lab's files.
 #[unsafe(no_mangle)]
 pub extern "C" fn grade() {
-    labkit_work::Release::set_build(BUILD);
+    set_up();
     let input = input();
     let mut job: GradingJob = serde_json::from_str(&input[0]).expect("a lab has written the job");
     job.forbidden.extend(input[1].split_whitespace().map(str::to_owned));
@@ -98,7 +98,7 @@ pub extern "C" fn grade() {
 /// Answers the page's questions about saved work.
 #[unsafe(no_mangle)]
 pub extern "C" fn answer() {
-    labkit_work::Release::set_build(BUILD);
+    set_up();
     for message in input() {
         println!("{}", page::answer(&message));
     }
@@ -107,7 +107,7 @@ pub extern "C" fn answer() {
 /// Grades a question of a practice exam. The input is the page's message, and the lab's files.
 #[unsafe(no_mangle)]
 pub extern "C" fn grade_question() {
-    labkit_work::Release::set_build(BUILD);
+    set_up();
     let input = input();
     let load = |name: &str| files::load(name, input.get(1).map(String::as_str), None);
     println!("{}", page::grade_question(&input[0], load));
@@ -116,7 +116,7 @@ pub extern "C" fn grade_question() {
 /// Draws or scores a practice exam. The input is the page's message and, for a draw, the files of the drills.
 #[unsafe(no_mangle)]
 pub extern "C" fn practice_exam() {
-    labkit_work::Release::set_build(BUILD);
+    set_up();
     let input = input();
     let browser = Browser::new();
     let now = browser.calendar()();
@@ -127,10 +127,16 @@ pub extern "C" fn practice_exam() {
 /// Derives the review and the topics. The input is the page's message and, if the course has drills, their files.
 #[unsafe(no_mangle)]
 pub extern "C" fn today() {
-    labkit_work::Release::set_build(BUILD);
+    set_up();
     let input = input();
     let drills = files::drills(input.get(1).map(String::as_str)).ok();
     println!("{}", page::answer_today(&input[0], drills.as_ref(), Browser::new().random()));
+}
+
+/// Begins each function that can be the first of an instance.
+fn set_up() {
+    labkit_work::Release::set_build(BUILD);
+    labkit_translations::supply();
 }
 
 fn input() -> Vec<String> {

@@ -41,7 +41,7 @@ fn each_catalogue_translates_exactly_the_messages_of_the_source() {
     SOURCES.iter().for_each(|extract| extract(&mut messages));
     let is_blessing = std::env::var_os("LABKIT_BLESS").is_some();
     let mut problems = Vec::new();
-    for path in files("engine/base/text/locales", "po") {
+    for path in files("engine/base/translations/locales", "po") {
         let (name, source) = (path.file_name().unwrap().display(), fs::read_to_string(&path).unwrap());
         let catalogue = Catalogue::parse(&source).unwrap_or_else(|errors| panic!("{name}: {errors:#?}"));
         let language: Language = path.file_stem().unwrap().to_str().unwrap().parse().unwrap();
@@ -89,7 +89,8 @@ fn korean_leaves_the_choice_of_a_particle_to_labkit() {
     let fixed = r#"\{[a-z][^ {}]*\}[`'"”’)\]]*(을|를|이|가|은|는|와|과|으?로[서써는도]?|이?(나|며|면|라[고는면]?))([^가-힣(]|$)"#;
     let unknown = r"를\(을\)|가\(이\)|는\(은\)|으로\(로\)|로\(으로\)";
     let wrong = Regex::new(&format!("{fixed}|{unknown}")).unwrap();
-    let catalogue = Catalogue::parse(include_str!("../../../engine/base/text/locales/ko.po")).unwrap();
+    let catalogue =
+        Catalogue::parse(include_str!("../../../engine/base/translations/locales/ko.po")).unwrap();
     let forms = catalogue.entries().flat_map(|(_, forms)| forms);
     let found: Vec<&str> = forms.filter(|form| wrong.is_match(form)).collect();
     assert!(found.is_empty(), "write 을(를), 이(가), 은(는), 와(과), (으)로 or (이)라: {found:#?}");

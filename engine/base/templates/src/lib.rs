@@ -1,6 +1,9 @@
 //! Translates the messages of templates and scripts. Both contain the English text: `{{t "Task {number}" number=index}}`
 //! in a template, `t("Task {number}", { number })` in a script. A `context` comes first among the values.
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;

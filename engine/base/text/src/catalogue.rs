@@ -1,13 +1,14 @@
-//! The catalogues of this process: the built-in ones, and those that a course has installed.
+//! The catalogues of this process: the built-in ones, which the host supplies, and those that a course has installed.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use parking_lot::RwLock;
 
 use crate::{Language, Message, plural};
 
-pub(crate) static BUILT_IN: &[(Language, Catalogue)] = include!(concat!(env!("OUT_DIR"), "/built_in.rs"));
+static BUILT_IN: OnceLock<&[(Language, Catalogue)]> = OnceLock::new();
 
 static INSTALLED: RwLock<BTreeMap<Language, Catalogue>> = RwLock::new(BTreeMap::new());
 
@@ -20,8 +21,9 @@ pub struct Catalogue {
     pub(crate) entries: Cow<'static, [Entry]>,
 }
 
+/// A message with its translations.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Entry {
+pub struct Entry {
     pub id: Cow<'static, str>,
     pub context: Cow<'static, str>,
     pub plural: Cow<'static, str>,
@@ -30,7 +32,7 @@ pub(crate) struct Entry {
 }
 
 impl Entry {
-    const fn new(
+    pub const fn new(
         id: &'static str,
         context: &'static str,
         plural: &'static str,
@@ -51,7 +53,8 @@ impl Entry {
 }
 
 impl Catalogue {
-    const fn new(plural_rule: &'static str, entries: &'static [Entry]) -> Catalogue {
+    /// The entries must be sorted by id, then by context.
+    pub const fn new(plural_rule: &'static str, entries: &'static [Entry]) -> Catalogue {
         Catalogue { plural_rule: Cow::Borrowed(plural_rule), entries: Cow::Borrowed(entries) }
     }
 
@@ -69,6 +72,15 @@ impl Catalogue {
     fn plural_form(&self, count: u64) -> usize {
         plural::evaluate(&self.plural_rule, count).unwrap_or_default()
     }
+}
+
+/// Sets the built-in catalogues. Without them, all messages are in English.
+pub fn supply(catalogues: &'static [(Language, Catalogue)]) {
+    BUILT_IN.get_or_init(|| catalogues);
+}
+
+pub(crate) fn built_in() -> &'static [(Language, Catalogue)] {
+    BUILT_IN.get().copied().unwrap_or_default()
 }
 
 /// Adds a course's catalogue for the rest of the process, in place of an earlier one of that language. Its entries take
@@ -109,6 +121,6 @@ fn find<T>(language: Language, ask: impl Fn(&Catalogue) -> Option<T>) -> Option<
     let installed = INSTALLED.read();
     language.closest(installed.keys().copied()).and_then(|closest| ask(&installed[&closest])).or_else(|| {
         let closest = language.closest(Language::built_in())?;
-        ask(&BUILT_IN.iter().find(|(language, _)| *language == closest)?.1)
+        ask(&built_in().iter().find(|(language, _)| *language == closest)?.1)
     })
 }

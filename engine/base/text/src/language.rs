@@ -36,7 +36,8 @@ impl Language {
 }
 
 impl Language {
-    pub(crate) const fn new(tag: &str) -> Language {
+    /// The tag must be valid, and in its usual letter case.
+    pub const fn new(tag: &str) -> Language {
         let mut bytes = [0; 13];
         bytes.split_at_mut(tag.len()).0.copy_from_slice(tag.as_bytes());
         Language(bytes)
@@ -44,7 +45,7 @@ impl Language {
 
     /// English, and the languages whose catalogues are part of labkit.
     pub fn built_in() -> impl Iterator<Item = Language> {
-        [Language::En].into_iter().chain(catalogue::BUILT_IN.iter().map(|(language, _)| *language))
+        [Language::En].into_iter().chain(catalogue::built_in().iter().map(|(language, _)| *language))
     }
 
     /// Reads a tag or a locale, such as `pt-br` or `ko_KR.UTF-8`. The regions of a built-in language are that language.
@@ -165,9 +166,12 @@ impl JsonSchema for Language {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Catalogue;
 
     #[test]
     fn locales_become_tags() {
+        static KOREAN: [(Language, Catalogue); 1] = [(Language::Ko, Catalogue::new("0", &[]))];
+        crate::supply(&KOREAN);
         let locales =
             ["ko_KR.UTF-8", "KO", "korean", "en_US", "C.UTF-8", "", "pt_br", "zh_hant_tw", "kok_IN", "a-é간"];
         let tags = locales.map(|locale| Language::of_tag(locale).to_string());

@@ -1,5 +1,5 @@
 //! Messages in the user's language. English is in the source, and each other language has one catalogue in gettext's
-//! format: `locales/LANGUAGE.po` in this crate, or in a course.
+//! format: `locales/LANGUAGE.po` in the crate `translations`, or in a course.
 //!
 //! - `language`: BCP 47 tags.
 //! - `text`: a text in all its languages, as labs write it and reports store it.
@@ -20,7 +20,7 @@ mod plural;
 mod po;
 mod text;
 
-pub use catalogue::{Catalogue, install, plural_form};
+pub use catalogue::{Catalogue, Entry, install, plural_form, supply};
 #[doc(hidden)]
 pub use labkit_placeholders::values;
 pub use language::Language;

@@ -139,12 +139,4 @@ mod tests {
         let title: &&Text = &&serde_json::from_str(r#"{"en": "Leader", "ja": "リーダー"}"#).unwrap();
         assert_eq!(text!("see {title}").for_language(Language::of_tag("ja")), "see リーダー");
     }
-
-    #[test]
-    fn particles_follow_a_value_but_never_change_it() {
-        let korean = |tag: &str| tag.parse::<Language>().unwrap_err().in_language(Language::Ko);
-        assert!(korean("web").starts_with("`web`은 "));
-        assert!(korean("{tag}을(를)").starts_with("`{tag}을(를)`은 "));
-        assert!(korean("Pod").starts_with("`Pod`는 "));
-    }
 }

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use polib::message::MessageView;
 
-use crate::catalogue::{BUILT_IN, Entry};
+use crate::catalogue::{Entry, built_in};
 use crate::{Catalogue, Language, Message, Text, placeholders, plural, text};
 
 const DEFAULT_HEADER: &str = "msgid \"\"\nmsgstr \"Plural-Forms: nplurals=2; plural=(n != 1);\"\n";
@@ -156,7 +156,7 @@ msgstr ""
 "#
     );
     // A test checks that each built-in catalogue has all messages.
-    let messages = BUILT_IN[0].1.entries.iter().map(Entry::message);
+    let messages = built_in()[0].1.entries.iter().map(Entry::message);
     messages.fold(header, |file, message| {
         file + "\n" + &message.to_po(if message.plural.is_empty() { &[""] } else { &["", ""] })
     })
@@ -224,11 +224,5 @@ msgstr "otwarty"
                 "invalid rule",
             );
         }
-    }
-
-    #[test]
-    fn the_template_has_every_message_and_no_translation() {
-        let empty = Catalogue::parse(&template(Language::of_tag("ja"))).unwrap();
-        assert!(empty.entries().eq(BUILT_IN[0].1.entries().map(|(message, _)| (message, Vec::new()))));
     }
 }

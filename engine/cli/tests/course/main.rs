@@ -23,6 +23,8 @@ mod readmes;
 mod sleep;
 mod why;
 
+use labkit_test_translations as _;
+
 use std::process::ExitCode;
 
 fn main() -> ExitCode {

@@ -79,3 +79,5 @@ mod submission_forms;
 mod undo;
 mod up;
 mod usage;
+
+use labkit_test_translations as _;

@@ -49,6 +49,9 @@ mod site;
 mod templates;
 mod timeline;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -48,6 +48,9 @@ mod verdicts;
 mod when;
 mod work_ahead;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use at_rest::{judge_at_rest, last_in_copy};
 pub use check::{Check, Timing};
 pub use check_verb::{Input, Sort};

@@ -39,6 +39,9 @@ mod token_bucket;
 mod typescript;
 mod work;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use folder::{Author, Change, Folder};
 pub use listener::Listener;
 pub use room::{ClassLab, Course, Host, Room};

@@ -49,6 +49,9 @@ pub mod watch;
 pub mod why;
 mod wrapping;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use help::guesses::keyboard_advice;
 pub use host::{CommandHost, Existing, Store};
 pub use list::{HostCommand, LabCommand, run};

@@ -30,6 +30,9 @@ pub mod translations;
 pub mod variants;
 mod webhook_answer;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use availability::Availability;
 pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
 pub use earlier_run::{EARLIER_RUNS_MAX, EarlierRun, WorkItem, origin_of};

@@ -31,6 +31,9 @@ mod typed;
 mod work;
 mod written_check;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 use std::collections::BTreeMap;
 
 use labkit_lint::effect::kubectl_name;

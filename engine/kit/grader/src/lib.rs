@@ -59,6 +59,9 @@ mod terms;
 mod variants;
 pub mod worker;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use acceptance::Acceptance;
 pub use commands::serve_command;
 pub use doubts::Decisions;

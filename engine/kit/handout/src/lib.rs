@@ -28,6 +28,9 @@ mod page;
 mod single_lab;
 mod student_course;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use definition::{Handout, practice_lab};
 pub use error::HandoutError;
 pub use exam::{exam_warnings, only_exam, require_checks};

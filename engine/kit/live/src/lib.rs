@@ -22,6 +22,9 @@ mod recording;
 mod restart;
 pub mod session;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use finish::{finish_advice, nothing_to_submit};
 pub use host::{BestScore, BestScores, Host, Machine};
 pub use lab::refusals::{fixed_order, not_paused};

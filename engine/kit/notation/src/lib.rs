@@ -18,5 +18,8 @@ mod suspension;
 pub mod template;
 pub mod written;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 /// Maximum size of a file of a lab or a submission.
 pub const FILE_BYTES_MAX: usize = 8 << 20;

@@ -22,6 +22,9 @@ mod tests;
 pub mod today;
 mod topic;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use choice::{DrillFilter, choose_drill, find_application, find_drill};
 pub use description::Description;
 pub use exam::{PracticeExam, Question};

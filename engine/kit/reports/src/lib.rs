@@ -23,3 +23,6 @@ pub mod report;
 pub mod request_info;
 pub mod request_stages;
 pub mod store_history;
+
+#[cfg(test)]
+use labkit_test_translations as _;

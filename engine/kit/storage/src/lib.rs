@@ -37,6 +37,9 @@ mod state;
 pub mod suspended;
 pub mod unfinished;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use best_work::BestWork;
 pub use cluster_record::ClusterRecord;
 pub use course_key::CourseKey;

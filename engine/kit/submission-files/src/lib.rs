@@ -38,6 +38,9 @@ mod tests;
 pub mod time;
 pub mod unpack;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use choice::UNSUPPORTED_ARCHIVES;
 pub use layout::{has_several_authors, has_submissions, is_in_several_folders, is_submission};
 pub use recognition::{RECORDS_START, is_submission_file, is_submission_name};

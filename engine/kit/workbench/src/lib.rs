@@ -12,6 +12,9 @@ mod paste;
 mod walkthrough;
 mod workstation;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use paste::paste;
 pub use walkthrough::follow_text;
 pub use workstation::open_session;

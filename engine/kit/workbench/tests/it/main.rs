@@ -31,3 +31,5 @@ mod tries;
 mod why;
 mod worker;
 mod workstation;
+
+use labkit_test_translations as _;
