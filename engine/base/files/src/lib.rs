@@ -4,6 +4,7 @@
 //! |---|---|
 //! | a file that only labkit writes, or that the user has named as the output | [`replace`], [`Prepared`] |
 //! | a file that must be new | [`create`] |
+//! | a file of lines that only grows | [`append_lines`] |
 //! | a file that people edit too | [`EditableFile`] |
 //! | over a file or folder that must be kept | [`set_aside`], [`copy_aside`] |
 //! | several files that must be new | [`create_files`] |
@@ -18,6 +19,7 @@
 //! - A function returns only once its change would survive a power failure.
 //! - A copy that was set aside is never replaced or removed.
 
+mod append;
 mod aside;
 mod editable;
 mod error;
@@ -26,6 +28,7 @@ mod rename;
 mod replace;
 mod sync;
 
+pub use append::append_lines;
 pub use aside::{copy_aside, set_aside};
 pub use editable::{EditableFile, Replacement};
 pub use error::{Conflict, FolderError};

@@ -20,6 +20,7 @@ mod host;
 mod join;
 pub mod kubectl;
 mod lint;
+mod named_submission;
 mod new;
 mod next;
 mod node;

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use labkit_commands::{Existing, submit};
 use labkit_files::Files;
-use labkit_screen::{Failure, Screen};
-use labkit_storage::files::{cannot_read, create_files, folder_failure};
+use labkit_screen::{Failure, Screen, cannot_read};
+use labkit_storage::files::{create_files, folder_failure};
 use labkit_storage::replaced;
 
 use super::schema::schema;

@@ -9,10 +9,10 @@ use labkit_draft::{Demonstration, LabFiles, Plan};
 use labkit_files::{Access, NewFolder};
 use labkit_lint::observed_steps;
 use labkit_live::Snapshot;
-use labkit_screen::{Failure, Screen};
+use labkit_screen::{Failure, Screen, cannot_read, cannot_write};
 use labkit_steps::TimedStep;
 use labkit_storage::State;
-use labkit_storage::files::{cannot_read, cannot_write, write_file};
+use labkit_storage::files::write_file;
 use labkit_text::text;
 use serde_json::Value;
 

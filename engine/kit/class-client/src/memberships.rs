@@ -5,9 +5,9 @@ use std::fs;
 use std::io::ErrorKind;
 
 use labkit_files::Access;
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_read, cannot_write};
 use labkit_storage::current_student;
-use labkit_storage::files::{cannot_read, cannot_write, lock, write_file};
+use labkit_storage::files::{lock, write_file};
 use labkit_storage::{CourseKey, State, Student};
 use labkit_text::text;
 

@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_write};
 use labkit_sim::seed::fnv1a;
-use labkit_storage::files::{cannot_write, lock};
+use labkit_storage::files::lock;
 use labkit_storage::{Loaded, SavedWork};
 use labkit_text::text;
 use labkit_work::{Changes, Work};

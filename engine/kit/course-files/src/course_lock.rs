@@ -4,8 +4,7 @@ use std::path::Path;
 
 use labkit_course::{Lock, load_course_file};
 use labkit_files::{Access, EditableFile, Replacement};
-use labkit_screen::Screen;
-use labkit_storage::files::{cannot_read, cannot_write};
+use labkit_screen::{Screen, cannot_read, cannot_write};
 use labkit_text::text;
 
 use crate::embedded::built_in_course;

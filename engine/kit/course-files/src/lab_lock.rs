@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 use labkit_course::{LabFolder, LabLock, parse_lab};
 use labkit_files::{Access, EditableFile, Replacement};
 use labkit_notation::document::{decode, suggestion};
-use labkit_screen::Failure;
-use labkit_storage::files::{cannot_read, cannot_write};
+use labkit_screen::{Failure, cannot_read, cannot_write};
 use labkit_text::text;
 
 use crate::folder_files::FolderFiles;

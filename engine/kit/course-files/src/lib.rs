@@ -1,8 +1,8 @@
-//! Finds courses, labs and submissions on the disk and in the binary.
+//! Finds courses and labs on the disk and in the binary.
 //!
 //! - [`FolderFiles`] and [`EmbeddedFiles`]: the files of a course. `locate`: finds its folder.
 //! - [`OpenCourse`] and [`Outline`]: a course with its numbered labs. `scores`: the student's points in them.
-//! - [`SelectedLab`] and `submission`: the lab and the submission that a command names.
+//! - [`SelectedLab`]: the lab that a command names.
 //! - [`handout`]: unpacks the course of a class. [`course_lock`]: the versions of the built-in labs that a course uses.
 //! - [`lab_lock`]: records an earlier version of a lab.
 //! - [`Stamp`]: notices that an author has saved a file.
@@ -19,7 +19,6 @@ mod locate;
 mod outline;
 mod scores;
 mod selected_lab;
-mod submission;
 
 pub use edits::{POLL_INTERVAL, Stamp};
 pub use embedded::{EmbeddedFiles, built_in_course, course_files};
@@ -31,4 +30,3 @@ pub use outline::{
 };
 pub use scores::scores_of_running;
 pub use selected_lab::{SelectedLab, as_path, find_labs, read_lab, require_submissions};
-pub use submission::{is_authors, read_submission};

@@ -4,8 +4,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::{Availability, Course, LabFolder, load_course_file, load_lab, load_lab_by_name};
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_screen::Failure;
-use labkit_storage::files::cannot_read;
+use labkit_screen::{Failure, cannot_read};
 use labkit_storage::{CourseKey, Owner, real_time};
 use labkit_text::text;
 

@@ -5,8 +5,7 @@ use std::path::Path;
 
 use labkit_course::Files;
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_screen::Failure;
-use labkit_storage::files::cannot_read;
+use labkit_screen::{Failure, cannot_read};
 use labkit_text::text;
 
 #[derive(Debug)]

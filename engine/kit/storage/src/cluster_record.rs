@@ -5,10 +5,9 @@ use std::fs;
 use std::path::PathBuf;
 
 use labkit_files::{Access, replace};
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_write};
 use serde::{Deserialize, Serialize};
 
-use crate::files::cannot_write;
 use crate::lab_state::LabState;
 use crate::state::State;
 

@@ -1,13 +1,13 @@
-//! Calls [`labkit_files`] for commands, locks files, and describes the errors.
+//! Calls [`labkit_files`] for commands, and locks files.
 
 use std::fs::{self, File, OpenOptions, Permissions};
-use std::io::{self, ErrorKind};
+use std::io;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use labkit_files::{Access, Files, FolderError};
-use labkit_screen::Failure;
-use labkit_text::{Text, text};
+use labkit_screen::{Failure, cannot_write, write_failure};
+use labkit_text::text;
 use labkit_work::Release;
 
 /// The modes of a file and a folder to which only their owner has access.
@@ -46,24 +46,6 @@ pub fn check_release(path: &Path) -> Result<(), Failure> {
     Release::check_file(&content).map_err(|newer| Failure::newer_release(&path.to_string_lossy(), &newer))
 }
 
-pub fn cannot_read(path: &Path, error: &io::Error) -> Failure {
-    let path = path.display();
-    let reason = Text::of_io_error(error);
-    Failure::usage(text!("cannot read {path}: {reason}"))
-}
-
-pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
-    let path = path.display();
-    let reason = Text::of_io_error(error);
-    write_failure(text!("cannot write {path}: {reason}"), error)
-}
-
-pub fn cannot_create(path: &Path, error: &io::Error) -> Failure {
-    let path = path.display();
-    let reason = Text::of_io_error(error);
-    write_failure(text!("cannot create {path}: {reason}"), error)
-}
-
 pub fn folder_failure(error: FolderError) -> Failure {
     let message = error.message();
     match error {
@@ -73,22 +55,6 @@ pub fn folder_failure(error: FolderError) -> Failure {
             Failure::usage(message).next(text!("move or delete the named files, then try again"))
         }
     }
-}
-
-fn write_failure(message: Text, error: &io::Error) -> Failure {
-    let failure = Failure::usage(message);
-    match error.kind() {
-        _ if is_disk_full(error) => failure.next(text!("free up space on that disk, then try again")),
-        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => {
-            failure.next(text!("use a writable folder"))
-        }
-        _ => failure,
-    }
-}
-
-/// Whether the disk or the user's quota on it is full.
-pub fn is_disk_full(error: &io::Error) -> bool {
-    matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
 }
 
 /// Waits for the lock of a file, and holds it until the result is dropped.

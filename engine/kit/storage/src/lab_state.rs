@@ -11,10 +11,10 @@ use std::time::{Duration, SystemTime};
 
 use labkit_course::Mode;
 use labkit_files::{Access, replace};
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_write};
 use serde::{Deserialize, Serialize};
 
-use crate::files::{PRIVATE_FILE, cannot_write, create_private_folder};
+use crate::files::{PRIVATE_FILE, create_private_folder};
 use crate::owner::Owner;
 
 const SOCKET: &str = "control.sock";

@@ -8,11 +8,10 @@ use labkit_files::{Access, replace};
 use labkit_live::protocol::{Client, Request, TypedRequest};
 use labkit_reports::report::Report;
 use labkit_reports::store_history::StoreHistory;
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_read};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use crate::files::cannot_read;
 use crate::state::State;
 
 /// Replaces the stored report and the store's history. Errors are ignored, because the report is only a convenience.

@@ -8,14 +8,14 @@ use std::path::{Path, PathBuf};
 use labkit_course::MemoryFiles;
 use labkit_files::Access;
 use labkit_practice::PracticeExam;
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_read, cannot_write};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::course_key::CourseKey;
 use crate::current_student;
-use crate::files::{cannot_read, cannot_write, write_file};
+use crate::files::write_file;
 use crate::lab_state::LabState;
 use crate::real_time;
 use crate::state::State;

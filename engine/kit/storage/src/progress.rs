@@ -12,14 +12,14 @@ use std::path::{Path, PathBuf};
 use labkit_commands::student::is_same_id;
 use labkit_files::{Access, replace, set_aside};
 use labkit_live::{BestScore, BestScores};
-use labkit_screen::{Failure, Screen};
+use labkit_screen::{Failure, Screen, cannot_read, cannot_write};
 use labkit_text::{Text, text};
 use labkit_work::Release;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{cannot_read, cannot_write, check_release, lock};
+use crate::files::{check_release, lock};
 use crate::real_time;
 use crate::state::State;
 

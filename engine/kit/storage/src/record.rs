@@ -1,22 +1,21 @@
 //! Stores the student's [`Record`] of misses and reviews. Each course has a numbered folder in `records/`, with the record as a
 //! file of lines, and with a `course.json` that names the course. A class server keeps the same file for each member.
 
-use std::fs::{self, OpenOptions};
-use std::io::{self, ErrorKind, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs;
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use labkit_commands::student::is_same_id;
 use labkit_course::Mode;
-use labkit_files::{Access, copy_aside, replace};
+use labkit_files::{Access, append_lines, copy_aside, replace};
 use labkit_practice::PracticeExam;
-use labkit_practice::record::{Event, Record};
-use labkit_screen::{Failure, Screen};
+use labkit_practice::record::{Event, RECORD_FILE, Record};
+use labkit_screen::{Failure, Screen, cannot_read, cannot_write};
 use labkit_sim::seed::fnv1a;
 use labkit_text::{Text, text};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{PRIVATE_FILE, cannot_read, cannot_write, create_private_folder, lock};
+use crate::files::{create_private_folder, lock};
 use crate::owner::Owner;
 use crate::progress::best_scores;
 use crate::real_time;
@@ -24,13 +23,12 @@ use crate::saved::SavedWork;
 use crate::saved::student::Student;
 use crate::state::State;
 
-const RECORD_FILE: &str = "record.jsonl";
 const COURSE_FILE: &str = "course.json";
 /// Contains the ID of the student whose record is in [`RECORD_FILE`].
 const MEMBER_FILE: &str = "member";
 
 /// The record in a folder. Its writers must not overlap.
-pub struct RecordFile {
+struct RecordFile {
     path: PathBuf,
 }
 
@@ -42,12 +40,12 @@ pub struct UpdatedRecord {
 }
 
 impl RecordFile {
-    pub fn in_folder(folder: &Path) -> RecordFile {
+    fn in_folder(folder: &Path) -> RecordFile {
         RecordFile { path: folder.join(RECORD_FILE) }
     }
 
     /// Returns the record, and the number of damaged lines. A missing file is empty.
-    pub fn read(&self) -> io::Result<(Record, usize)> {
+    fn read(&self) -> io::Result<(Record, usize)> {
         let mut record = Record::default();
         let damaged = match fs::read(&self.path) {
             Ok(lines) => record.merge(&lines),
@@ -55,17 +53,6 @@ impl RecordFile {
             Err(error) => return Err(error),
         };
         Ok((record, damaged))
-    }
-
-    /// Appends lines. They begin on a new line, even if an earlier write was cut off.
-    pub fn append(&self, lines: &str) -> io::Result<()> {
-        if lines.is_empty() {
-            return Ok(());
-        }
-        let is_cut_off = fs::read(&self.path).is_ok_and(|old| old.last().is_some_and(|last| *last != b'\n'));
-        let separator = if is_cut_off { "\n" } else { "" };
-        let mut file = OpenOptions::new().append(true).create(true).mode(PRIVATE_FILE).open(&self.path)?;
-        file.write_all(format!("{separator}{lines}").as_bytes())
     }
 
     /// Keeps a copy of the damaged file, and replaces it by its readable lines. Returns the copy.
@@ -104,7 +91,7 @@ pub fn merge(course: &CourseKey, lines: &[u8]) -> Result<(), Failure> {
     with_folder(&State::open()?, course, |folder| {
         let file = RecordFile::in_folder(folder);
         let (stored, _) = file.read()?;
-        file.append(&other.missing_from(&stored))
+        append_lines(&file.path, &other.missing_from(&stored))
     })
 }
 
@@ -129,7 +116,7 @@ pub fn update(course: &CourseKey, student: &Student) -> Result<UpdatedRecord, Fa
         record.merge(stored.to_text().as_bytes());
         record.add_scores(&scores);
         let copy = if damaged > 0 { Some(file.repair(&stored)?) } else { None };
-        file.append(&record.missing_from(&stored))?;
+        append_lines(&file.path, &record.missing_from(&stored))?;
         Ok(copy)
     });
     let warning = match damaged_copy {

@@ -6,11 +6,10 @@ use std::path::Path;
 use std::{fs, io};
 
 use labkit_files::Access;
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_create};
 use labkit_text::Language;
 
 use crate::environment::variable;
-use crate::files::cannot_create;
 use crate::lab_state::LabState;
 
 pub const LINK_VARIABLE: &str = "LABKIT_SHELL";

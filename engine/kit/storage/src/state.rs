@@ -10,10 +10,10 @@ use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 
 use labkit_course::Mode;
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_create, cannot_write};
 use labkit_text::text;
 
-use crate::files::{cannot_create, cannot_write, create_private_folder, lock};
+use crate::files::{create_private_folder, lock};
 use crate::lab_state::{LabState, RunLock};
 use crate::owner::Owner;
 

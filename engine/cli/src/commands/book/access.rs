@@ -10,8 +10,7 @@ use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use labkit_screen::Failure;
-use labkit_storage::files::cannot_read;
+use labkit_screen::{Failure, cannot_read};
 use sha1::{Digest, Sha1};
 use warp::http::StatusCode;
 use warp::reject::Reject;

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use labkit_book::FILE_LIST;
 use labkit_files::{Files, OutputFolder, read_files};
-use labkit_screen::{Failure, Screen};
-use labkit_storage::files::{cannot_read, folder_failure};
+use labkit_screen::{Failure, Screen, cannot_read};
+use labkit_storage::files::folder_failure;
 use labkit_storage::replaced;
 use labkit_text::text;
 

@@ -6,8 +6,7 @@ use std::path::Path;
 
 use flate2::bufread::GzDecoder;
 use labkit_built_in::ENGINE_MODULE;
-use labkit_screen::Failure;
-use labkit_storage::files::cannot_read;
+use labkit_screen::{Failure, cannot_read};
 use labkit_text::{Text, text};
 use labkit_work::Release;
 

@@ -10,8 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_course_files::Stamp;
 use labkit_handout::Solutions;
-use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::{cannot_create, cannot_read};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_create, cannot_read};
 use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;

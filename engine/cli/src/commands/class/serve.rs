@@ -10,8 +10,8 @@ use labkit_files::FolderError;
 use labkit_grader::KnownLab;
 use labkit_grader::class_folder::{SETTINGS, check_settings, enrolled};
 use labkit_grader::run::{read_policy, read_rosters};
-use labkit_screen::{Failure, Outcome, Screen, Style};
-use labkit_storage::files::{cannot_create, cannot_read, cannot_write, check_release};
+use labkit_screen::{Failure, Outcome, Screen, Style, cannot_create, cannot_read, cannot_write};
+use labkit_storage::files::check_release;
 use labkit_text::{Text, text};
 use serde::Serialize;
 

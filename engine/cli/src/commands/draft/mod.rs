@@ -14,9 +14,8 @@ use labkit_draft::{
 use labkit_live::protocol::requests;
 use labkit_notation::document::decode;
 use labkit_notation::manifests::Manifests;
-use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure, Outcome, Screen, cannot_read};
 use labkit_storage::LabState;
-use labkit_storage::files::cannot_read;
 use labkit_submission_files::manifests::FoundManifests;
 use labkit_text::text;
 use serde::Serialize;

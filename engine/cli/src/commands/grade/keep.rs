@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use labkit_correction::{Example, ExampleKind, StudentWork};
-use labkit_course_files::read_submission;
 use labkit_files::{Files, read_files, replace_files};
 use labkit_grader::LocatedSubmission;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
@@ -15,6 +14,7 @@ use serde::Serialize;
 
 use super::IsolationArguments;
 use crate::arguments::Global;
+use crate::commands::named_submission::read_submission;
 use crate::commands::submission_folder;
 use crate::course;
 

@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 use labkit_class_client::{Enrollment, Membership, Server, claims, memberships, printable, send_rest};
 use labkit_course_files::handout;
 use labkit_notation::shell_words::shell_quoted;
-use labkit_screen::{Failure, Outcome, Screen, Style};
-use labkit_storage::files::cannot_read;
+use labkit_screen::{Failure, Outcome, Screen, Style, cannot_read};
 use labkit_storage::{CourseKey, State, current_student};
 use labkit_text::{Text, text};
 

@@ -5,8 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use include_dir::{Dir, include_dir};
 use labkit_draft::template::TemplateValues;
-use labkit_screen::{Exit, Outcome, Screen};
-use labkit_storage::files::cannot_read;
+use labkit_screen::{Exit, Outcome, Screen, cannot_read};
 use labkit_text::{Language, text};
 use serde::Serialize;
 

@@ -18,18 +18,18 @@ use labkit_draft::template::TemplateValues;
 use labkit_draft::{is_name, suggested_name};
 use labkit_files::Files;
 use labkit_notation::document::to_flow_yaml;
-use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::{cannot_read, create_files};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_read};
+use labkit_storage::files::create_files;
 use labkit_text::{Language, Text, text};
 use serde::Serialize;
 use serde_json::json;
+use template::fill;
 
 use super::course_file::{Withheld, add_to_course};
 use super::draft::{self, DraftArguments};
 use super::schema::nearest;
 use crate::arguments::Global;
 use crate::demonstration::Stage;
-use template::fill;
 
 pub use course::course;
 pub use translation::translation;

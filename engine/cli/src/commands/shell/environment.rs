@@ -9,16 +9,16 @@ use std::process::Command;
 
 use labkit_commands::status::UP_FOLDER;
 use labkit_files::Access;
-use labkit_screen::{Failure, Screen};
+use labkit_screen::{Failure, Screen, cannot_create};
 use labkit_sim::seed::fnv1a;
 use labkit_storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system};
-use labkit_storage::files::{cannot_create, executable, write_file};
+use labkit_storage::files::{executable, write_file};
+use labkit_storage::shell_link::LINK_VARIABLE;
 use labkit_storage::{LabState, State};
 
 use crate::arguments::Global;
 use crate::commands::ssh;
 use crate::demonstration::Stage;
-use labkit_storage::shell_link::LINK_VARIABLE;
 
 /// Variables that some labs do not set. Values from an earlier lab must not remain.
 pub const OPTIONAL_VARIABLES: [&str; 4] = [UP_FOLDER, "ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"];

@@ -11,10 +11,11 @@ use clap_complete::Shell;
 use labkit_daemon::ShutdownSignals;
 use labkit_files::Access;
 use labkit_notation::shell_words::shell_quoted;
-use labkit_screen::{Failure, Screen};
+use labkit_screen::{Failure, Screen, cannot_create};
 use labkit_storage::LabState;
 use labkit_storage::environment::variable;
-use labkit_storage::files::{cannot_create, write_file};
+use labkit_storage::files::write_file;
+use labkit_storage::shell_link;
 use labkit_text::text;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -24,7 +25,6 @@ use super::environment::{Environment, OPTIONAL_VARIABLES};
 use crate::arguments::Global;
 use crate::commands::completion;
 use crate::control::block_on;
-use labkit_storage::shell_link;
 
 /// A shell reports a process that a signal has ended with this code plus the signal's number.
 const SIGNAL_EXIT_BASE: i32 = 128;

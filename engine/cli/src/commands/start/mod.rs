@@ -17,17 +17,17 @@ use labkit_course_files::SelectedLab;
 use labkit_daemon::background::{Announcement, announce, detach, open_log};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
-use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::{cannot_write, executable};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_write};
+use labkit_storage::files::executable;
 use labkit_storage::origin::Continues;
+use labkit_storage::shell_link;
 use labkit_storage::{LabState, RunLock, SavedWork, State};
 use labkit_text::{Text, text};
+use plan::StartPlan;
 
 use crate::arguments::Global;
 use crate::course;
 use crate::progress_bar::Progress;
-use labkit_storage::shell_link;
-use plan::StartPlan;
 
 pub(super) use banner::{Started, print_connected};
 pub(super) use pace::Pace;

@@ -22,9 +22,9 @@ use labkit_operator_trials::{
 };
 use labkit_reports::report::{Report, Verdict};
 use labkit_run::program_cases::LIVE_SEEDS;
-use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_read};
 use labkit_sim::Seed;
-use labkit_storage::files::{cannot_read, write_file};
+use labkit_storage::files::write_file;
 use labkit_storage::running::find_lab;
 use labkit_text::{Text, text};
 

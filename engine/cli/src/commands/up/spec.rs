@@ -12,8 +12,7 @@ use labkit_cluster::spec::{
 use labkit_cluster::{ClusterSpec, StaticTokens, names_a_file, with_referenced_files};
 use labkit_course::MemoryFiles;
 use labkit_course::kubeadm::{self, Kubeadm};
-use labkit_screen::{Failure, Screen};
-use labkit_storage::files::cannot_read;
+use labkit_screen::{Failure, Screen, cannot_read};
 use labkit_text::{Text, text};
 
 use super::UpArguments;

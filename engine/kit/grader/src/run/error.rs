@@ -7,8 +7,7 @@ use labkit_files::{Conflict, FolderError};
 use labkit_handout::HandoutError;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::shell_words::shell_quoted;
-use labkit_screen::Failure;
-use labkit_storage::files::{cannot_read, cannot_write};
+use labkit_screen::{Failure, cannot_read, cannot_write};
 use labkit_text::{Text, text};
 
 use crate::download::ClassError;

@@ -12,7 +12,6 @@ use labkit_files::{Access, EditableFile};
 use labkit_handout::require_checks;
 use labkit_roster::Roster;
 use labkit_roster::table::TABLE_BYTES_MAX;
-use labkit_storage::real_time;
 use labkit_submission_files::printable::readable;
 use labkit_text::{Text, text};
 
@@ -97,7 +96,7 @@ impl Inputs {
             inputs.rules = read_policy(path, &inputs.known_labs, &inputs.roster)?;
         }
         inputs.context.repeat_command = options.repeat_command();
-        let clock = real_time::date();
+        let clock = real_date();
         inputs.context.clock = Some(clock);
         inputs.context.now = Some(match &options.as_of {
             Some(text) => inputs.rules.time(text).ok_or_else(|| RunError::InvalidTime(text.clone()))?,
@@ -331,4 +330,9 @@ fn read_input(path: &Path) -> Result<Vec<u8>, RunError> {
         return Err(RunError::TableTooLarge(path.to_owned()));
     }
     Ok(bytes)
+}
+
+#[expect(clippy::disallowed_methods, reason = "no component of a world reads this clock")]
+fn real_date() -> Timestamp {
+    Timestamp::now()
 }

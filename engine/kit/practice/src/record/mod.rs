@@ -17,6 +17,9 @@ use serde::Deserialize;
 
 pub use event::{Event, Fact, Outcome, Slip};
 
+/// The name of the file, on a student's computer and in the folder of a class's member.
+pub const RECORD_FILE: &str = "record.jsonl";
+
 /// Maximum size of a line, in bytes.
 const LINE_BYTES_MAX: usize = 1000;
 

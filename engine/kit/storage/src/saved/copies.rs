@@ -9,12 +9,12 @@ use std::io::{self, ErrorKind, Read};
 use std::path::Path;
 use std::time::SystemTime;
 
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_read, cannot_write, is_disk_full};
 use labkit_text::{Text, text};
 use labkit_work::{Changes, Work, WorkFile};
 
 use super::SavedWork;
-use crate::files::{cannot_read, cannot_write, is_disk_full, lock};
+use crate::files::lock;
 
 pub(super) const NAMES: [&str; 2] = ["work.jsonl", "work-copy.jsonl"];
 

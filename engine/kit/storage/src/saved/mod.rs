@@ -23,13 +23,13 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::LabFolder;
 use labkit_files::{Access, replace};
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_read};
 use labkit_text::Text;
 use labkit_work::{EndReason, JournalHeader, Work, WorkError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::files::{cannot_read, create_private_folder};
+use crate::files::create_private_folder;
 use crate::lab_state::LabState;
 use crate::real_time;
 use crate::state::State;

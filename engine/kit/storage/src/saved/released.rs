@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
 use labkit_commands::student::is_same_id;
-use labkit_screen::Failure;
+use labkit_screen::{Failure, cannot_read};
 use labkit_sim::seed::fnv1a;
 use labkit_text::text;
 use labkit_work::{EndReason, Journal, JournalHeader, Origin, Placement, Release, WorkError};
@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize};
 
 use super::student::{CLAIM, kept_apart};
 use super::{Loaded, SavedWork, names_in};
-use crate::files::cannot_read;
 
 /// The versions of the current journal, and the earlier attempts. Both have the latest first.
 pub(super) const CURRENT: [&str; 3] = ["now", "new", "before"];

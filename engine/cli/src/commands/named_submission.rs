@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use labkit_course::{LabFolder, Submission};
+use labkit_course_files::{FolderFiles, with_folder};
 use labkit_grader::counted_version;
 use labkit_grader::run::Replayer;
 use labkit_live::session::{load_submission, load_submission_in_lab};
@@ -12,9 +13,6 @@ use labkit_submission_files::commands::find_command;
 use labkit_submission_files::manifests::FoundHomework;
 use labkit_submission_files::sources::find_sources;
 use labkit_text::{Text, text};
-
-use crate::folder_files::FolderFiles;
-use crate::locate::with_folder;
 
 /// Loads a student's submission from a folder, a ZIP file or a single file. It may consist of the sources of programs, of
 /// manifests, or of a submission.yaml. Of an export, the replayer finds the version that counts.

@@ -1,0 +1,43 @@
+//! Describes a file that cannot be read or written.
+
+use std::io::{Error, ErrorKind};
+use std::path::Path;
+
+use labkit_text::{Text, text};
+
+use crate::failure::Failure;
+
+pub fn cannot_read(path: &Path, error: &Error) -> Failure {
+    let path = path.display();
+    let reason = Text::of_io_error(error);
+    Failure::usage(text!("cannot read {path}: {reason}"))
+}
+
+pub fn cannot_write(path: &Path, error: &Error) -> Failure {
+    let path = path.display();
+    let reason = Text::of_io_error(error);
+    write_failure(text!("cannot write {path}: {reason}"), error)
+}
+
+pub fn cannot_create(path: &Path, error: &Error) -> Failure {
+    let path = path.display();
+    let reason = Text::of_io_error(error);
+    write_failure(text!("cannot create {path}: {reason}"), error)
+}
+
+/// Adds the next step for a full disk or a folder without permission.
+pub fn write_failure(message: Text, error: &Error) -> Failure {
+    let failure = Failure::usage(message);
+    match error.kind() {
+        _ if is_disk_full(error) => failure.next(text!("free up space on that disk, then try again")),
+        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => {
+            failure.next(text!("use a writable folder"))
+        }
+        _ => failure,
+    }
+}
+
+/// Whether the disk or the user's quota on it is full.
+pub fn is_disk_full(error: &Error) -> bool {
+    matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
+}
