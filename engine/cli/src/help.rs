@@ -51,7 +51,7 @@ fn lab_name(global: &Global, word: String) -> String {
 
 /// Translates the flags and variables of `labkit etcd` into flags that clap knows.
 fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
-    let words = labkit_etcd_command::translate(
+    let words = crate::commands::etcd::translate(
         Global::augment_args(Command::new("labkit")),
         arguments,
         std::env::vars_os(),

@@ -5,12 +5,14 @@
 //!   prints its help.
 //! - [`commands`]: one file per command, with its arguments.
 //! - [`control`]: connects a terminal to a running lab; [`console`]: connects it to a session on a node.
+//! - [`cluster_runs`]: an author's runs on real clusters.
 //! - [`parallel`]: work on several labs at once. [`terminal`]: language, colours and width of the output.
 //!
 //! Invariants: `~/.kube/config` is never changed. An error message includes the next step. A lab that has ended leaves
 //! no process and no socket.
 
 mod arguments;
+mod cluster_runs;
 mod commands;
 mod console;
 mod control;

@@ -11,6 +11,7 @@ mod completion;
 mod course_file;
 mod draft;
 mod drill;
+pub mod etcd;
 pub mod etcdctl;
 mod grade;
 pub mod helm;
@@ -320,7 +321,7 @@ pub enum Command {
          --initial-cluster etcd1=http://127.0.0.1:2380,etcd2=http://127.0.0.1:2480,etcd3=http://127.0.0.1:2580",
         "ETCDCTL_API=3 etcdctl --endpoints 127.0.0.1:2379 endpoint status -w table",
     ]))]
-    Etcd(labkit_etcd_command::EtcdArguments),
+    Etcd(etcd::EtcdArguments),
     /// Build or serve the course book.
     #[cfg(feature = "book")]
     #[command(subcommand)]
@@ -395,7 +396,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
             new::translation(screen, global, new_language)
         }
         Command::Schema(arguments) => schema::run(screen, global, &arguments),
-        Command::Etcd(arguments) => labkit_etcd_command::run(screen, &arguments),
+        Command::Etcd(arguments) => etcd::run(screen, &arguments),
         #[cfg(feature = "book")]
         Command::Book(command) => book::run(screen, global, command),
         #[cfg(feature = "book")]

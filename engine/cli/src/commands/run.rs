@@ -4,7 +4,6 @@ use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use labkit_cluster_runs::LabOnClusters;
 use labkit_course::Submission;
 use labkit_course::variants::starting_seed;
 use labkit_course_files::{SelectedLab, require_submissions};
@@ -22,6 +21,7 @@ use labkit_text::text;
 
 use super::grade::{IsolationArguments, install_interrupt_flag};
 use crate::arguments::Global;
+use crate::cluster_runs::LabOnClusters;
 use crate::commands::named_submission::{is_authors, read_submission};
 use crate::progress_bar::Progress;
 use crate::real_cluster::BuildArguments;

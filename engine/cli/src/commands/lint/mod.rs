@@ -7,7 +7,6 @@ use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
 
 use clap::Args;
-use labkit_cluster_runs::{ClusterComparison, LabOnClusters};
 use labkit_course::{Submission, drills};
 use labkit_course_files::course_lock::{self, OnChange};
 use labkit_course_files::{SelectedLab, lab_lock, require_submissions};
@@ -23,6 +22,7 @@ use labkit_workbench::{follow_text, paste};
 use self::selection::{PortableLabs, SelectedDrills, catalogues, is_course, labs, portable_labs};
 use super::grade::{install_interrupt_flag, replayer_of_examples};
 use crate::arguments::Global;
+use crate::cluster_runs::{ClusterComparison, LabOnClusters};
 use crate::progress_bar::Progress;
 use crate::real_cluster::BuildArguments;
 use crate::{course, parallel, real_cluster};

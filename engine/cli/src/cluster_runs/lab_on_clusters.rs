@@ -17,7 +17,7 @@ use labkit_submission_files::unpack::unpack;
 use labkit_text::{Text, text};
 use tempfile::TempDir;
 
-use crate::comparison::{ClusterComparison, RealRun};
+use crate::cluster_runs::comparison::{ClusterComparison, RealRun};
 
 /// A lab that can run outside the simulation, with the real clusters to run it on.
 pub struct LabOnClusters<'a> {

@@ -20,7 +20,7 @@ use labkit_text::{Text, text};
 use serde::Serialize;
 use tokio::net::TcpListener;
 
-use crate::arguments::{ClusterState, CompactionMode, EtcdArguments};
+use crate::commands::etcd::arguments::{ClusterState, CompactionMode, EtcdArguments};
 
 /// The longest election timeout in milliseconds, and the fewest heartbeats within one, as in etcd.
 const ELECTION_TIMEOUT_MAX: u64 = 50_000;

@@ -10,7 +10,7 @@ use labkit_flags::{Lexer, Syntax, Token};
 use labkit_screen::Failure;
 use labkit_text::text;
 
-use crate::arguments::EtcdArguments;
+use crate::commands::etcd::arguments::EtcdArguments;
 
 const PREFIX: &str = "ETCD_";
 
