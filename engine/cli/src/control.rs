@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use labkit_commands::arguments::LabSelector;
-use labkit_daemon::exchange;
 use labkit_live::protocol::{Client, Reply, Request, TypedRequest, parse_result};
+use labkit_local::daemon::exchange;
+use labkit_local::storage::running::{select_cluster, select_lab};
+use labkit_local::storage::{LabState, suspended};
 use labkit_screen::layout::format_duration;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::running::{select_cluster, select_lab};
-use labkit_storage::{LabState, suspended};
 use labkit_text::{Text, text};
 use serde::de::DeserializeOwned;
 use serde_json::Value;

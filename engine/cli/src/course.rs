@@ -2,16 +2,16 @@
 
 use std::path::PathBuf;
 
-use labkit_class_client::memberships;
 use labkit_commands::arguments::LabSelector;
 use labkit_course::drills::Drills;
-use labkit_course_files::{
+use labkit_local::class_client::memberships;
+use labkit_local::course_files::{
     OpenCourse, Outline, SelectedLab, course_drills, course_folder, course_key, course_lab_names,
     course_outline, find_labs, open_course,
 };
+use labkit_local::storage::CourseKey;
+use labkit_local::storage::running::find_lab;
 use labkit_screen::Failure;
-use labkit_storage::CourseKey;
-use labkit_storage::running::find_lab;
 
 use crate::arguments::Global;
 

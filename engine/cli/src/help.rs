@@ -6,8 +6,8 @@ use clap::builder::{StringValueParser, TypedValueParser};
 use clap::{Arg, Args, Command};
 use labkit_commands::arguments::{LabSelector, OutputOptions};
 use labkit_commands::help::{self, EarlyOptions};
+use labkit_local::storage::State;
 use labkit_screen::{Exit, Failure, Screen};
-use labkit_storage::State;
 use labkit_text::text;
 
 use crate::arguments::Global;

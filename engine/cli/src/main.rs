@@ -1,4 +1,4 @@
-//! The `labkit` binary: arguments, the terminal, files and sockets. A lab runs in `labkit-daemon`, `labkit-storage` keeps
+//! The `labkit` binary: arguments, the terminal, files and sockets. A lab runs in `labkit-local`, which also keeps
 //! the student's work, and `labkit-grader` grades a class.
 //!
 //! - [`arguments`]: the global options; [`course`]: the course that they select; [`help`]: parses the command line and
@@ -26,16 +26,15 @@ mod real_cluster;
 mod terminal;
 
 #[cfg(test)]
-use labkit_test_translations as _;
-
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use labkit_course_files::use_catalogues;
+use labkit_local::course_files::use_catalogues;
 use labkit_screen::Failure;
+use labkit_test_translations as _;
 use labkit_text::text;
 use labkit_work::Release;
 

@@ -5,8 +5,8 @@ use std::io::IsTerminal;
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
+use labkit_local::storage::real_time;
 use labkit_screen::{Localize, Screen};
-use labkit_storage::real_time;
 use labkit_text::Language;
 use parking_lot::Mutex;
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use labkit_course::SimulatedPart;
-use labkit_course_files::{SelectedLab, course_files, with_folder};
+use labkit_local::course_files::{SelectedLab, course_files, with_folder};
 use labkit_real_cluster::{BUILD_SECONDS, BuildCommand, ClusterOptions, obstacles_to_grading, verify_claim};
 use labkit_screen::{Failure, Screen};
 
@@ -42,7 +42,7 @@ impl BuildArguments {
 /// Fails unless each context leads to a claimed cluster, and makes room for the connections to them.
 pub fn prepare(options: &ClusterOptions) -> Result<(), Failure> {
     for context in &options.contexts {
-        labkit_daemon::open_files::raise_limit();
+        labkit_local::daemon::open_files::raise_limit();
         verify_claim(context).map_err(|error| failure(context, &error))?;
     }
     Ok(())
@@ -55,7 +55,7 @@ pub fn warn_about_build(screen: &Screen, options: &ClusterOptions, found: &Selec
     }
 }
 
-pub use labkit_daemon::cluster_failure as failure;
+pub use labkit_local::daemon::cluster_failure as failure;
 
 /// Refuses a lab that cannot be graded on a real cluster.
 pub fn require_portable(found: &SelectedLab) -> Result<(), Failure> {

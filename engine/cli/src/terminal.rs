@@ -3,8 +3,8 @@
 use std::io::{ErrorKind, IsTerminal, Write, stderr, stdout};
 use std::sync::Arc;
 
+use labkit_local::storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system, variable};
 use labkit_screen::{Screen, Terminal};
-use labkit_storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system, variable};
 use labkit_text::{Language, text};
 
 /// Exit code of a process that SIGPIPE has ended, as shells report it.

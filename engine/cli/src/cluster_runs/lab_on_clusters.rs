@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 use labkit_course::{Files, Submission};
-use labkit_course_files::{SelectedLab, course_files};
 use labkit_lint::executor::Executor;
+use labkit_local::course_files::{SelectedLab, course_files};
 use labkit_real_cluster::{
     ClusterOptions, ClusterPool, NoGrade, PoolJob, own_program, require_portable_steps,
 };

@@ -3,11 +3,11 @@
 
 use clap::{Args, Subcommand};
 use labkit_commands::arguments::LabSelector;
-use labkit_daemon::node_client;
 use labkit_live::protocol::requests;
+use labkit_local::daemon::node_client;
+use labkit_local::storage::LabState;
+use labkit_local::storage::running::select_cluster;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::LabState;
-use labkit_storage::running::select_cluster;
 use labkit_text::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use labkit_course::{LabEntry, add_lab_to_course};
-use labkit_course_files::course_above;
 use labkit_files::{Access, EditableFile, Replacement};
+use labkit_local::course_files::course_above;
 use labkit_text::{Text, text};
 
 /// How a new lab is withheld from students.

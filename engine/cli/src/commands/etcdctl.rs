@@ -5,9 +5,9 @@ use std::ffi::OsString;
 use labkit_cluster::etcd::ctl;
 use labkit_commands::arguments::LabSelector;
 use labkit_flags::flag_names;
+use labkit_local::storage::environment::variable;
+use labkit_local::storage::running::select_cluster;
 use labkit_sim::Pace;
-use labkit_storage::environment::variable;
-use labkit_storage::running::select_cluster;
 
 /// The flags that select a cluster. Each has an environment variable.
 const CONNECTION_FLAGS: [&str; 4] = ["endpoints", "cacert", "cert", "key"];

@@ -1,14 +1,14 @@
 //! What `labkit history`, `undo` and `redo` do if their lab does not run.
 
-use labkit_class_client::student_of;
 use labkit_commands::LabCommand;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::undo::UndoArguments;
 use labkit_live::protocol::replies::HistoryView;
+use labkit_local::class_client::student_of;
+use labkit_local::storage::unfinished::{describe_end, select_ended};
+use labkit_local::storage::{SavedWork, State};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::unfinished::{describe_end, select_ended};
-use labkit_storage::{SavedWork, State};
 use labkit_text::text;
 
 use crate::arguments::Global;

@@ -1,15 +1,15 @@
 //! `labkit` without a command: shows what the student can do today, what they know, and the next command.
 
-use labkit_course_files::Outline;
 use labkit_live::protocol::requests;
+use labkit_local::course_files::Outline;
+use labkit_local::storage::environment::variable;
+use labkit_local::storage::unfinished::describe_end;
+use labkit_local::storage::{LAB_VARIABLE, State};
+use labkit_local::today::{RunningLab, StudentProgress, Study, lab_list, open_lab, overview};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_practice::today::{ReviewView, Today, TopicView};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::environment::variable;
-use labkit_storage::unfinished::describe_end;
-use labkit_storage::{LAB_VARIABLE, State};
 use labkit_text::{Text, text};
-use labkit_today::{RunningLab, StudentProgress, Study, lab_list, open_lab, overview};
 use serde::Serialize;
 
 use super::drill;
@@ -29,8 +29,8 @@ pub fn run(screen: &Screen, global: &Global, lists_labs: bool) -> Outcome {
     if let Some(warning) = &study.warning {
         screen.warn(warning);
     }
-    labkit_storage::progress::warn_of_damage(screen);
-    if let Err(failure) = labkit_storage::SavedExam::in_progress() {
+    labkit_local::storage::progress::warn_of_damage(screen);
+    if let Err(failure) = labkit_local::storage::SavedExam::in_progress() {
         screen.warn(failure.message);
     }
     let today = study.today();

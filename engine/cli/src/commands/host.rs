@@ -5,18 +5,18 @@ use std::io::{ErrorKind, Read, stdin};
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
-use labkit_class_client::memberships;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::status::Scores;
 use labkit_commands::{CommandHost, Existing, Store, confirmation};
-use labkit_course_files::scores_of_running;
 use labkit_files::Access;
 use labkit_live::protocol::Client;
 use labkit_live::protocol::replies::{HistoryView, Status};
+use labkit_local::class_client::memberships;
+use labkit_local::course_files::scores_of_running;
+use labkit_local::storage::files::write_file;
+use labkit_local::storage::running::select_lab;
+use labkit_local::storage::{SavedWork, State};
 use labkit_screen::{Failure, Screen, cannot_read};
-use labkit_storage::files::write_file;
-use labkit_storage::running::select_lab;
-use labkit_storage::{SavedWork, State};
 use labkit_text::Text;
 
 use super::{history, submission_folder};

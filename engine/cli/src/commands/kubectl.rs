@@ -3,9 +3,9 @@
 use std::ffi::OsString;
 
 use labkit_commands::arguments::LabSelector;
-use labkit_storage::environment::variable;
-use labkit_storage::running::select_cluster;
-use labkit_storage::{LAB_VARIABLE, State};
+use labkit_local::storage::environment::variable;
+use labkit_local::storage::running::select_cluster;
+use labkit_local::storage::{LAB_VARIABLE, State};
 use labkit_text::Language;
 
 use crate::demonstration::typed;

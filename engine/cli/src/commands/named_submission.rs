@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use labkit_course::{LabFolder, Submission};
-use labkit_course_files::{FolderFiles, with_folder};
 use labkit_grader::counted_version;
 use labkit_grader::run::Replayer;
 use labkit_live::session::{load_submission, load_submission_in_lab};
+use labkit_local::course_files::{FolderFiles, with_folder};
 use labkit_screen::{Failure, Screen};
 use labkit_submission_files::SubmissionFiles;
 use labkit_submission_files::commands::find_command;

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use labkit_class_client::send_rest;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::next::{self, NextArguments};
 use labkit_commands::{announce, check};
 use labkit_course::drills;
 use labkit_live::protocol::requests;
+use labkit_local::class_client::send_rest;
+use labkit_local::storage::running::select_lab;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::running::select_lab;
 use labkit_text::text;
 
 use super::host::ThisComputer;

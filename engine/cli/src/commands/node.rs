@@ -1,11 +1,12 @@
 //! `labkit node`: runs commands on a node of the cluster, or opens a shell there.
 
-use labkit_commands::node::{NodeArguments, note_after_failure, note_before};
-use labkit_daemon::node_client::{connection_lost, open, receive};
-use labkit_live::protocol::requests;
-use labkit_screen::{Outcome, Screen};
-use labkit_storage::running::select_cluster;
 use std::io::{IsTerminal, stderr, stdin, stdout};
+
+use labkit_commands::node::{NodeArguments, note_after_failure, note_before};
+use labkit_live::protocol::requests;
+use labkit_local::daemon::node_client::{connection_lost, open, receive};
+use labkit_local::storage::running::select_cluster;
+use labkit_screen::{Outcome, Screen};
 
 use crate::console::Console;
 use crate::control::block_on;

@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_course::{LabEntry, LabFolder};
-use labkit_course_files::{
+use labkit_handout::{StudentCourse, exam_warnings, only_exam};
+use labkit_local::course_files::{
     EmbeddedFiles, OpenCourse, course_files, how_to_release, report_withheld, require_submissions,
 };
-use labkit_handout::{StudentCourse, exam_warnings, only_exam};
+use labkit_local::storage::files::create_files;
+use labkit_local::storage::real_time;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::create_files;
-use labkit_storage::real_time;
 use labkit_text::{Text, text};
 use serde::Serialize;
 

@@ -2,10 +2,10 @@
 
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::clock;
+use labkit_local::storage::environment::variable;
+use labkit_local::storage::unfinished::select_ended;
+use labkit_local::storage::{LAB_VARIABLE, State};
 use labkit_screen::{Outcome, Screen};
-use labkit_storage::environment::variable;
-use labkit_storage::unfinished::select_ended;
-use labkit_storage::{LAB_VARIABLE, State};
 use labkit_text::text;
 
 use super::shell::{self, ShellArguments};

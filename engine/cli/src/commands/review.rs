@@ -3,11 +3,11 @@
 use std::io::stdin;
 
 use clap::Args;
-use labkit_class_client::{exchange_record, memberships};
 use labkit_course::drills::{is_drawn, parse_review_name};
+use labkit_local::class_client::{exchange_record, memberships};
+use labkit_local::storage::State;
+use labkit_local::today::{Study, reading, review};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::State;
-use labkit_today::{Study, reading, review};
 
 use super::shell::{self, ShellArguments};
 use super::{home, stop};

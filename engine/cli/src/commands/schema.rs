@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_course::schema::{schema_text, schemas};
-use labkit_course_files::course_above;
 use labkit_draft::template::schema_line;
 use labkit_files::{Files, replace_files};
+use labkit_local::course_files::course_above;
+use labkit_local::storage::files::folder_failure;
+use labkit_local::storage::replaced;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::folder_failure;
-use labkit_storage::replaced;
 use labkit_text::text;
 use serde::Serialize;
 use serde_json::Value;

@@ -8,9 +8,9 @@ use std::process::Command;
 
 use labkit_cluster::shell::ssh_operands;
 use labkit_commands::arguments::LabSelector;
-use labkit_daemon::ask_if_running;
 use labkit_live::protocol::requests;
-use labkit_storage::running::select_cluster;
+use labkit_local::daemon::ask_if_running;
+use labkit_local::storage::running::select_cluster;
 
 use crate::control::block_on;
 

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use labkit_commands::{Existing, submit};
 use labkit_files::Files;
+use labkit_local::storage::files::{create_files, folder_failure};
+use labkit_local::storage::replaced;
 use labkit_screen::{Failure, Screen, cannot_read};
-use labkit_storage::files::{create_files, folder_failure};
-use labkit_storage::replaced;
 
 use super::schema::schema;
 

@@ -4,9 +4,9 @@
 use labkit_commands::timeline::TimelineFormat;
 use labkit_commands::timeline::{self, TimelineArguments};
 use labkit_live::protocol::Client;
+use labkit_local::storage::State;
+use labkit_local::storage::last_run::LastRun;
 use labkit_screen::{Outcome, Screen};
-use labkit_storage::State;
-use labkit_storage::last_run::LastRun;
 
 use crate::control::{Connection, block_on};
 

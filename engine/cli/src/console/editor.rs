@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use labkit_storage::environment::variable;
+use labkit_local::storage::environment::variable;
 use labkit_text::{Text, text};
 use tempfile::TempDir;
 

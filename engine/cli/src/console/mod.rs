@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use labkit_daemon::{NodeInput, NodeOutput, json_line};
+use labkit_local::daemon::{NodeInput, NodeOutput, json_line};
 use labkit_screen::Screen;
 use labkit_text::Text;
 use nix::errno::Errno;

@@ -4,15 +4,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_course::files_below;
-use labkit_course_files::{FolderFiles, read_lab};
 use labkit_draft::{Demonstration, LabFiles, Plan};
 use labkit_files::{Access, NewFolder};
 use labkit_lint::observed_steps;
 use labkit_live::Snapshot;
+use labkit_local::course_files::{FolderFiles, read_lab};
+use labkit_local::storage::State;
+use labkit_local::storage::files::write_file;
 use labkit_screen::{Failure, Screen, cannot_read, cannot_write};
 use labkit_steps::TimedStep;
-use labkit_storage::State;
-use labkit_storage::files::write_file;
 use labkit_text::text;
 use serde_json::Value;
 

@@ -5,14 +5,14 @@ use std::io::Write;
 use std::path::Path;
 
 use labkit_commands::arguments::LabSelector;
-use labkit_daemon::{ask_if_running, json_line};
 use labkit_draft::Typed;
 use labkit_live::protocol::requests;
+use labkit_local::daemon::{ask_if_running, json_line};
+use labkit_local::storage::environment::variable;
+use labkit_local::storage::running::find_cluster;
+use labkit_local::storage::{LAB_VARIABLE, LabState, State};
 use labkit_notation::document::decode;
 use labkit_steps::TimedStep;
-use labkit_storage::environment::variable;
-use labkit_storage::running::find_cluster;
-use labkit_storage::{LAB_VARIABLE, LabState, State};
 
 use super::Stage;
 use crate::control::block_on;

@@ -1,8 +1,8 @@
 //! The students' copy of a lab is the same lab for the grader.
 
 use labkit_course::{LabFolder, load_lab};
-use labkit_course_files::EmbeddedFiles;
 use labkit_handout::{Handout, copy_of_lab, practice_lab};
+use labkit_local::course_files::EmbeddedFiles;
 
 /// Otherwise, the grader would take the work on a handout for that of an earlier version of the lab.
 pub fn check(lab: &LabFolder) {

@@ -252,7 +252,7 @@ fn an_exam_keeps_its_start_if_its_attempt_or_its_work_is_damaged() {
     let file = files.iter().find(|path| path.contains("/exam-")).unwrap();
     let first: serde_json::Value = serde_json::from_str(&home.read(file)).unwrap();
     crate::home::wait_for("another second begins", || {
-        labkit_storage::real_time::date().strftime("%FT%TZ").to_string() != first["started"]
+        labkit_local::storage::real_time::date().strftime("%FT%TZ").to_string() != first["started"]
     });
     damage(&files, "/exam-");
     assert_eq!(attempt_after_starting_over(&home), first);

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use labkit_book::FILE_LIST;
 use labkit_files::{Files, OutputFolder, read_files};
+use labkit_local::storage::files::folder_failure;
+use labkit_local::storage::replaced;
 use labkit_screen::{Failure, Screen, cannot_read};
-use labkit_storage::files::folder_failure;
-use labkit_storage::replaced;
 use labkit_text::text;
 
 /// The empty file with which those releases marked the folder.

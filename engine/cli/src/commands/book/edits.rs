@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use labkit_course_files::{POLL_INTERVAL, Stamp};
+use labkit_local::course_files::{POLL_INTERVAL, Stamp};
 use labkit_notation::diagnostic::render_plain;
 use labkit_screen::Failure;
 use labkit_text::Language;

@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun, WholeCourse};
 use labkit_course::{LabEntry, LabFolder, Page};
-use labkit_course_files::{OpenCourse, require_submissions};
 use labkit_handout::{Solutions, StudentCourse};
 use labkit_lint::lint_languages;
+use labkit_local::course_files::{OpenCourse, require_submissions};
+use labkit_local::storage::real_time;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::real_time;
 use labkit_text::Language;
 
 use super::engine;

@@ -6,11 +6,11 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
-use labkit_daemon::ask_if_running;
 use labkit_live::protocol::replies::CheckResults;
 use labkit_live::protocol::requests;
+use labkit_local::daemon::ask_if_running;
+use labkit_local::storage::{LabState, State};
 use labkit_reports::query::Query;
-use labkit_storage::{LabState, State};
 use labkit_text::Language;
 use serde::Serialize;
 use tokio::sync::mpsc::{Receiver, Sender, channel};

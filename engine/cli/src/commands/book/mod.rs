@@ -25,11 +25,11 @@ use labkit_book::{Audience, BookError};
 use labkit_commands::help::examples;
 use labkit_commands::solutions::{self, SolutionSummary};
 use labkit_course::LabEntry;
-use labkit_course_files::report_withheld;
 use labkit_handout::Solutions;
+use labkit_local::course_files::report_withheld;
+use labkit_local::storage::files::folder_failure;
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::folder_failure;
 use labkit_text::text;
 use serde::Serialize;
 

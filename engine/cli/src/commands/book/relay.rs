@@ -5,10 +5,10 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_daemon::{connect, json_line, serve_practice_exam};
 use labkit_live::protocol::{Reply, Request, requests};
+use labkit_local::daemon::{connect, json_line, serve_practice_exam};
+use labkit_local::storage::{LabState, State, suspended};
 use labkit_screen::{Failure, Screen, Terminal};
-use labkit_storage::{LabState, State, suspended};
 use labkit_text::{Language, Text, text};
 use labkit_workbench::page::{self, Channel, Start, TodayRequest};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -70,8 +70,9 @@ impl Labs {
             // If no thread can be started, the channel is dropped, which disconnects the page.
             let _ = std::thread::Builder::new().stack_size(EXAM_STACK_BYTES).spawn(serve);
         } else if let Some(request) = TodayRequest::parse(&first) {
-            let answer =
-                move || labkit_today::page::answer(self.global.course.as_deref(), &request, random_seed());
+            let answer = move || {
+                labkit_local::today::page::answer(self.global.course.as_deref(), &request, random_seed())
+            };
             // A panic has already been printed.
             if let Ok(reply) = tokio::task::spawn_blocking(answer).await {
                 send(&channel, reply);
@@ -89,7 +90,8 @@ impl Labs {
         let Some(name) = start.lab.clone() else {
             // A world needs a thread of its own, which must not keep the server from exiting. As above, a failure
             // disconnects the page.
-            let _ = std::thread::Builder::new().spawn(move || labkit_daemon::run_playground(start, channel));
+            let _ = std::thread::Builder::new()
+                .spawn(move || labkit_local::daemon::run_playground(start, channel));
             return;
         };
         let language = start.language;

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use labkit_course_files::Stamp;
 use labkit_handout::Solutions;
+use labkit_local::course_files::Stamp;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_create, cannot_read};
 use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};

@@ -4,7 +4,7 @@ use std::io::Cursor;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{Files, Page};
-use labkit_course_files::course_files;
+use labkit_local::course_files::course_files;
 use labkit_screen::{Failure, Screen, cannot_create, cannot_write};
 use labkit_text::text;
 use zip::ZipArchive;

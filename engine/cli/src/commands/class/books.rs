@@ -9,13 +9,13 @@ use std::process::{Command, Output, Stdio};
 
 use labkit_class::Folder;
 use labkit_course::{Files, LabEntry, files_below};
-use labkit_course_files::{OpenCourse, course_files};
 use labkit_files::NewFolder;
 use labkit_handout::StudentCourse;
+use labkit_local::course_files::{OpenCourse, course_files};
+use labkit_local::storage::files::{create_files, executable};
+use labkit_local::storage::real_time;
 use labkit_screen::{Exit, Failure, Screen, cannot_write};
 use labkit_sim::seed::fnv1a;
-use labkit_storage::files::{create_files, executable};
-use labkit_storage::real_time;
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use zip::ZipWriter;

@@ -7,9 +7,9 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 
 use labkit_class::{ClassLab, Course, Folder, Host};
-use labkit_course_files::OpenCourse;
 use labkit_grader::class_folder::describe_problems;
 use labkit_grader::{KnownLab, class_work};
+use labkit_local::course_files::OpenCourse;
 use labkit_screen::{Failure, Screen};
 use labkit_text::{Language, Text};
 use parking_lot::Mutex;
@@ -108,7 +108,7 @@ impl Host for ClassHost {
 }
 
 fn class_course(course: &OpenCourse, edition: &str) -> Course {
-    let now = labkit_storage::real_time::date();
+    let now = labkit_local::storage::real_time::date();
     let labs = course.labs().map(|(number, lab)| {
         let entry = course.loaded.course.entries().find(|entry| entry.name() == lab.name());
         Arc::new(ClassLab {

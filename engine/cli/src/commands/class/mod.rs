@@ -10,8 +10,8 @@ use clap::{Args, Subcommand};
 use labkit_class::{Author, Folder};
 use labkit_commands::help::examples;
 use labkit_grader::class_folder::{Member, SETTINGS, check_settings};
+use labkit_local::storage::files::check_release;
 use labkit_screen::{Exit, Failure, Outcome, Screen, cannot_read, cannot_write};
-use labkit_storage::files::check_release;
 use labkit_text::text;
 use serde::Serialize;
 

@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_class::{Folder, Listener, Room};
-use labkit_course_files::OpenCourse;
 use labkit_files::FolderError;
 use labkit_grader::KnownLab;
 use labkit_grader::class_folder::{SETTINGS, check_settings, enrolled};
 use labkit_grader::run::{read_policy, read_rosters};
+use labkit_local::course_files::OpenCourse;
+use labkit_local::storage::files::check_release;
 use labkit_screen::{Failure, Outcome, Screen, Style, cannot_create, cannot_read, cannot_write};
-use labkit_storage::files::check_release;
 use labkit_text::{Text, text};
 use serde::Serialize;
 
@@ -64,7 +64,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     if Folder::existing(dir).is_none_or(|folder| !folder.follows_rosters(&arguments.roster)) {
         read_rosters(&arguments.roster)?;
     }
-    labkit_daemon::open_files::raise_limit();
+    labkit_local::daemon::open_files::raise_limit();
     let listener = listen(arguments)?;
     let cannot_serve =
         |error| Failure::failed(text!("cannot serve: {error}", error = Text::of_io_error(&error)));

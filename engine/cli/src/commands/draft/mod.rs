@@ -6,16 +6,16 @@ mod output;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_course_files::FolderFiles;
 use labkit_draft::{
     DemonstratedTask, Demonstration, DraftError, LabFiles, Strictness, Work, draft, linked_files,
     title_of_assignment,
 };
 use labkit_live::protocol::requests;
+use labkit_local::course_files::FolderFiles;
+use labkit_local::storage::LabState;
 use labkit_notation::document::decode;
 use labkit_notation::manifests::Manifests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, cannot_read};
-use labkit_storage::LabState;
 use labkit_submission_files::manifests::FoundManifests;
 use labkit_text::text;
 use serde::Serialize;

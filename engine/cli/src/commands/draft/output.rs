@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use labkit_draft::{Draft, LabFiles, Update};
 use labkit_files::{Files, replace_files};
+use labkit_local::storage::files::folder_failure;
 use labkit_screen::{Failure, Screen, Style};
-use labkit_storage::files::folder_failure;
 use labkit_text::{Text, text};
 use serde::Serialize;
 

@@ -7,16 +7,16 @@ use std::path::Path;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::{CommandHost, exam_report};
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
-use labkit_course_files::course_files;
 use labkit_files::Access;
 use labkit_live::protocol::requests;
+use labkit_local::course_files::course_files;
+use labkit_local::storage::files::write_file;
+use labkit_local::storage::running::select_lab;
+use labkit_local::storage::{LabState, SavedExam, State, progress, real_time, record};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_practice::{Description, PracticeExam, QuestionResult, for_review, handout};
 use labkit_screen::layout::{format_duration, millis};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::write_file;
-use labkit_storage::running::select_lab;
-use labkit_storage::{LabState, SavedExam, State, progress, real_time, record};
 use labkit_text::{Text, text};
 use labkit_work::{HomeFiles, Journal, JournalHeader};
 
@@ -58,7 +58,7 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) 
 /// Draws an exam in place of the `earlier` one, and opens its first question.
 fn begin(screen: &Screen, global: &Global, level: usize, earlier: Option<SavedExam>) -> Outcome {
     let (drills, course) = super::load(global)?;
-    let scores = labkit_today::latest_scores(&course)?;
+    let scores = labkit_local::today::latest_scores(&course)?;
     let mut exam = PracticeExam::draw(&drills, &scores, level, real_time::date(), random_seed())?;
     // A course can take the built-in drills without the labs that teach them.
     let outline = course::outline(global)?;

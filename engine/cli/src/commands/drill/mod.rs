@@ -11,11 +11,11 @@ use labkit_course::drills::{Drill, Drills};
 use labkit_course::load_lab;
 use labkit_live::BestScore;
 use labkit_live::protocol::requests;
+use labkit_local::storage::{CourseKey, State, progress};
+use labkit_local::today::{drill_history, latest_scores};
 use labkit_practice::{DrillFilter, History, choose_drill, find_drill};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::{CourseKey, State, progress};
 use labkit_text::{Text, text};
-use labkit_today::{drill_history, latest_scores};
 use serde::Serialize;
 
 use super::shell::{self, ShellArguments};

@@ -12,7 +12,7 @@ use labkit_cluster::etcd::process::{
 };
 use labkit_cluster::etcd::wal::WalError;
 use labkit_cluster::etcd::{AutoCompaction, EtcdConfig};
-use labkit_daemon::ShutdownSignals;
+use labkit_local::daemon::ShutdownSignals;
 use labkit_notation::duration::LabDuration;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::{Pace, World};

@@ -4,9 +4,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use labkit_course_files::as_path;
 use labkit_grader::printing::Format;
 use labkit_grader::run::{RunOptions, SHARD_VARIABLE};
+use labkit_local::course_files::as_path;
 use labkit_reports::report::Visibility;
 use labkit_screen::Failure;
 use labkit_text::{Language, text};

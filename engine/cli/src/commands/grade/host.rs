@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use labkit_course::{Availability, LoadedCourse};
-use labkit_course_files::{as_path, course_above, course_files};
 use labkit_grader::run::{Host, LabSource, WorkerCommand};
 use labkit_grader::{Event, Grading, Limits, Pool, StartError};
+use labkit_local::course_files::{as_path, course_above, course_files};
+use labkit_local::storage::files::executable;
 use labkit_screen::layout::truncate;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::files::executable;
 use labkit_text::{Text, text};
 
 use super::arguments::GradeArguments;

@@ -6,9 +6,9 @@ use clap::{ArgGroup, Args};
 use labkit_correction::{Example, ExampleKind, StudentWork};
 use labkit_files::{Files, read_files, replace_files};
 use labkit_grader::LocatedSubmission;
+use labkit_local::storage::files::folder_failure;
+use labkit_local::storage::replaced;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::folder_failure;
-use labkit_storage::replaced;
 use labkit_text::text;
 use serde::Serialize;
 

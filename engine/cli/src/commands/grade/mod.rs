@@ -16,9 +16,9 @@ use labkit_grader::run::{
     CourseRun, GradingJob, Inputs, JobOptions, Run, RunOptions, lock_gradebook, why_nothing_is_graded,
 };
 use labkit_grader::worker::Worker;
+use labkit_local::storage::files::check_release;
 use labkit_reports::report::gradescope_without_replay;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::check_release;
 use labkit_text::{Text, text};
 
 use crate::arguments::Global;
@@ -168,7 +168,7 @@ pub fn worker(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> 
         Some(worker) if arguments.single => worker.serve_single(&lab, screen.language),
         Some(worker) => worker.serve(&lab, screen.language),
         None => {
-            labkit_daemon::open_files::raise_limit();
+            labkit_local::daemon::open_files::raise_limit();
             labkit_grader::serve_command(&lab, screen.language)
         }
     };

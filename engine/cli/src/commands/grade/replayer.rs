@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use clap::Args;
-use labkit_course_files::SelectedLab;
 use labkit_grader::Limits;
 use labkit_grader::run::{MEMORY_MIB, Replayer, ReplayerOptions, TIME_LIMIT_SECONDS};
+use labkit_local::course_files::SelectedLab;
 use labkit_screen::{Failure, Screen};
 
 use super::host::{lab_source, worker_command};

@@ -3,11 +3,11 @@
 use std::io::stdin;
 use std::path::{Path, PathBuf};
 
-use labkit_class_client::{Enrollment, Membership, Server, claims, memberships, printable, send_rest};
-use labkit_course_files::handout;
+use labkit_local::class_client::{Enrollment, Membership, Server, claims, memberships, printable, send_rest};
+use labkit_local::course_files::handout;
+use labkit_local::storage::{CourseKey, State, current_student};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Outcome, Screen, Style, cannot_read};
-use labkit_storage::{CourseKey, State, current_student};
 use labkit_text::{Text, text};
 
 use super::{JoinArguments, folder, in_folder, overview};

@@ -2,8 +2,8 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use labkit_class_client::{Membership, printable};
 use labkit_grader::Feedback;
+use labkit_local::class_client::{Membership, printable};
 use labkit_screen::{Exit, Outcome, Screen, Style};
 use labkit_text::{Text, text};
 use serde::Deserialize;

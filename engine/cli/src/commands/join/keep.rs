@@ -1,13 +1,13 @@
 //! `labkit join --keep-local` and `--keep-server`: merge the server's work, and choose where the lab continues. The other
 //! version stays in the history.
 
-use labkit_class_client::{LabWork, Membership};
 use labkit_files::Access;
 use labkit_live::Snapshot;
 use labkit_live::protocol::requests;
+use labkit_local::class_client::{LabWork, Membership};
+use labkit_local::storage::files::write_file;
+use labkit_local::storage::{LabState, Loaded, SavedWork, State, real_time};
 use labkit_screen::{Failure, Screen};
-use labkit_storage::files::write_file;
-use labkit_storage::{LabState, Loaded, SavedWork, State, real_time};
 use labkit_text::text;
 use labkit_work::{Cause, Journal, Version, Work, WorkError};
 

@@ -8,8 +8,8 @@ mod overview;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use labkit_class_client::{ExamState, Membership, memberships, printable, send_rest};
-use labkit_course_files::{Outline, handout};
+use labkit_local::class_client::{ExamState, Membership, memberships, printable, send_rest};
+use labkit_local::course_files::{Outline, handout};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::{Text, text};
 use serde::Serialize;
@@ -201,7 +201,7 @@ fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) ->
 fn leave(screen: &Screen, class: &Membership) -> Outcome {
     send_rest(screen, &class.course);
     memberships::change(|all| all.retain(|joined| !joined.is_for(&class.course)))?;
-    labkit_storage::current_student::change(&class.course, "")?;
+    labkit_local::storage::current_student::change(&class.course, "")?;
     if screen.json {
         screen.print_json(&LeftJson { left: &class.title });
     } else {

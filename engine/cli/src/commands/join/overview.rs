@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use labkit_class_client::{Announcement, Exam, ExamState, Membership, Pulse, Standing, Standings, printable};
-use labkit_class_client::{LabWork, claims, memberships, sync};
+use labkit_local::class_client::{
+    Announcement, Exam, ExamState, Membership, Pulse, Standing, Standings, printable,
+};
+use labkit_local::class_client::{LabWork, claims, memberships, sync};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::layout::format_duration;
 use labkit_screen::{Exit, Outcome, Screen, Style};

@@ -8,11 +8,11 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 use labkit_course::{Submission, drills};
-use labkit_course_files::course_lock::{self, OnChange};
-use labkit_course_files::{SelectedLab, lab_lock, require_submissions};
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::printing::{FreeListing, print_results};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
+use labkit_local::course_files::course_lock::{self, OnChange};
+use labkit_local::course_files::{SelectedLab, lab_lock, require_submissions};
 use labkit_replay::GradeOptions;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;

@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::drills::{self, Catalogue};
 use labkit_course::{Files, LabFolder, Page, load_pages};
-use labkit_course_files::{SelectedLab, as_path, course_files, with_folder};
 use labkit_lint::{DrillSelection, lint_languages, lint_numbers, misnamed_pages};
+use labkit_local::course_files::{SelectedLab, as_path, course_files, with_folder};
 use labkit_screen::{Failure, Screen};
 
 use super::LintArguments;

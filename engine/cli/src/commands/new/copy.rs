@@ -6,9 +6,9 @@ use labkit_course::{
     Availability, BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, join, load_course_file,
     load_lab, renamed_copy,
 };
-use labkit_course_files::{FolderFiles, as_path, built_in_course, course_above, read_lab};
 use labkit_draft::template::update_schema_line;
 use labkit_files::Files;
+use labkit_local::course_files::{FolderFiles, as_path, built_in_course, course_above, read_lab};
 use labkit_screen::Failure;
 use labkit_text::text;
 

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_course_files::FolderFiles;
 use labkit_files::Files;
+use labkit_local::course_files::FolderFiles;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_scenario::{ImportError, ImportedLab, Scenario, ScenarioGap, TaskOutcome};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};

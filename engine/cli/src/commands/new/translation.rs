@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use labkit_files::Files;
+use labkit_local::storage::files::create_files;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::create_files;
 use labkit_text::{Language, text};
 use serde::Serialize;
 

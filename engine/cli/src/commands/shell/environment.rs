@@ -9,12 +9,12 @@ use std::process::Command;
 
 use labkit_commands::status::UP_FOLDER;
 use labkit_files::Access;
+use labkit_local::storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system};
+use labkit_local::storage::files::{executable, write_file};
+use labkit_local::storage::shell_link::LINK_VARIABLE;
+use labkit_local::storage::{LabState, State};
 use labkit_screen::{Failure, Screen, cannot_create};
 use labkit_sim::seed::fnv1a;
-use labkit_storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system};
-use labkit_storage::files::{executable, write_file};
-use labkit_storage::shell_link::LINK_VARIABLE;
-use labkit_storage::{LabState, State};
 
 use crate::arguments::Global;
 use crate::commands::ssh;

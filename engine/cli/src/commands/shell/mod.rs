@@ -15,14 +15,15 @@ use std::os::unix::process::CommandExt;
 use clap::Args;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::task;
-use labkit_course_files::SelectedLab;
 use labkit_live::protocol::replies::Status;
 use labkit_live::protocol::requests;
+use labkit_local::course_files::SelectedLab;
+use labkit_local::storage::environment::variable;
+use labkit_local::storage::running::{select_cluster, terminals_cluster};
+use labkit_local::storage::shell_link;
+use labkit_local::storage::{LAB_VARIABLE, LabState, State};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::environment::variable;
-use labkit_storage::running::{select_cluster, terminals_cluster};
-use labkit_storage::{LAB_VARIABLE, LabState, State};
 use labkit_text::text;
 
 use super::start::{self, Pace, StartArguments, Started};
@@ -32,7 +33,6 @@ use crate::course;
 use crate::terminal::has_person;
 use environment::Environment;
 use interactive::{ShellExit, UserShell};
-use labkit_storage::shell_link;
 
 /// The exit codes with which a shell reports a command that it cannot run.
 const NOT_EXECUTABLE: i32 = 126;
@@ -119,7 +119,7 @@ fn find_or_start(
         None if !arguments.is_interactive() => return join(select_cluster(&LabSelector { name: None })?),
         None => match default_running(&state) {
             Some(place) => return join(place),
-            None => labkit_today::next_lab(&course::outline(global)?)?,
+            None => labkit_local::today::next_lab(&course::outline(global)?)?,
         },
     };
     if let Some(place) = state.running().into_iter().find(|place| place.name == wanted) {

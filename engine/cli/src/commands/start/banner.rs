@@ -5,9 +5,9 @@ use labkit_course::{LabFolder, drills};
 use labkit_live::protocol::replies::{ExamView, Ready, Resumed};
 use labkit_live::readme::{Folds, Part, Readme};
 use labkit_live::{LiveLab, LiveOptions};
+use labkit_local::storage::{LabState, State};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen, Style};
-use labkit_storage::{LabState, State};
 use labkit_text::{Text, text};
 
 use super::Pace;

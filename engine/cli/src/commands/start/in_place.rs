@@ -4,15 +4,15 @@
 use std::path::PathBuf;
 
 use labkit_course::Mode;
-use labkit_course_files::SelectedLab;
-use labkit_daemon::background::{Announcement, announce, detach};
-use labkit_daemon::{InPlaceOptions, run_in_place};
 use labkit_live::LiveOptions;
 use labkit_live::protocol::replies::Ready;
+use labkit_local::course_files::SelectedLab;
+use labkit_local::daemon::background::{Announcement, announce, detach};
+use labkit_local::daemon::{InPlaceOptions, run_in_place};
+use labkit_local::storage::environment::variable;
+use labkit_local::storage::{ClusterRecord, LAB_VARIABLE, LabState, State, progress};
 use labkit_real_cluster::{Notice, obstacles_to_practice};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::environment::variable;
-use labkit_storage::{ClusterRecord, LAB_VARIABLE, LabState, State, progress};
 use labkit_text::{Text, text};
 
 use super::StartArguments;

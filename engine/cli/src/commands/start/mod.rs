@@ -11,17 +11,17 @@ use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
 use clap::Args;
-use labkit_class_client::{catch_up, memberships, send_rest, student_of};
 use labkit_course::{LabFolder, Mode};
-use labkit_course_files::SelectedLab;
-use labkit_daemon::background::{Announcement, announce, detach, open_log};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
+use labkit_local::class_client::{catch_up, memberships, send_rest, student_of};
+use labkit_local::course_files::SelectedLab;
+use labkit_local::daemon::background::{Announcement, announce, detach, open_log};
+use labkit_local::storage::files::executable;
+use labkit_local::storage::origin::Continues;
+use labkit_local::storage::shell_link;
+use labkit_local::storage::{LabState, RunLock, SavedWork, State};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_write};
-use labkit_storage::files::executable;
-use labkit_storage::origin::Continues;
-use labkit_storage::shell_link;
-use labkit_storage::{LabState, RunLock, SavedWork, State};
 use labkit_text::{Text, text};
 use plan::StartPlan;
 
@@ -238,7 +238,7 @@ fn run_in_foreground(screen: &Screen, arguments: &StartArguments, found: Selecte
     let options = plan.clone().options(screen, found, place.clone(), true)?;
     let progress = Progress::spinning(screen);
     progress.set_message(boot_message(&lab, &plan));
-    labkit_daemon::run(options, running, |ready| {
+    labkit_local::daemon::run(options, running, |ready| {
         drop(progress);
         Started::new(&lab, ready.clone(), plan).print_with_components(screen);
         if !screen.json {
@@ -362,5 +362,5 @@ fn run_detached(screen: &Screen, global: &Global, arguments: &StartArguments) ->
     let (running, plan) = prepare(screen, arguments, &found)?;
     let place = running.lab().clone();
     let options = plan.options(screen, found, place.clone(), false)?;
-    labkit_daemon::run(options, running, |ready| detach(&place, ready))
+    labkit_local::daemon::run(options, running, |ready| detach(&place, ready))
 }

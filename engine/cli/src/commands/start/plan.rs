@@ -2,13 +2,13 @@
 //! that was stopped continues only with `--continue`, in `labkit shell`, or during an exam.
 
 use labkit_commands::restore;
-use labkit_course_files::SelectedLab;
-use labkit_daemon::DaemonOptions;
 use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Computer, LiveOptions, StartPoint};
+use labkit_local::course_files::SelectedLab;
+use labkit_local::daemon::DaemonOptions;
+use labkit_local::storage::origin::{Continues, Origin, continue_unfinished, last_attempt, resume};
+use labkit_local::storage::{LabState, Loaded, SavedWork, Summary, current_student, progress, real_time};
 use labkit_screen::{Failure, Screen, cannot_read};
-use labkit_storage::origin::{Continues, Origin, continue_unfinished, last_attempt, resume};
-use labkit_storage::{LabState, Loaded, SavedWork, Summary, current_student, progress, real_time};
 use labkit_text::Text;
 
 use super::{Pace, StartArguments, student};
@@ -115,7 +115,7 @@ impl StartPlan {
         let mut live =
             LiveOptions::new(lab, self.student.clone().filter(|id| !id.is_empty()), screen.language);
         live.pace = self.pace.into();
-        live.is_in_class = labkit_class_client::memberships::find(&course)?.is_some();
+        live.is_in_class = labkit_local::class_client::memberships::find(&course)?.is_some();
         // The secret has a file of its own, so that the files with the work contain none.
         let computer = Computer { id: self.loaded.computer, secret: None, lab_argument };
         live.open_work(self.loaded.work, computer, real_time::date());

@@ -3,18 +3,18 @@
 
 use std::io::stdin;
 
-use labkit_class_client::Membership;
 use labkit_commands::student::is_same_id;
 use labkit_course::LabFolder;
-use labkit_course_files::SelectedLab;
 use labkit_live::LiveOptions;
 use labkit_live::protocol::requests;
+use labkit_local::class_client::Membership;
+use labkit_local::course_files::SelectedLab;
+use labkit_local::storage::current_student::STUDENT_VARIABLE;
+use labkit_local::storage::environment::variable;
+use labkit_local::storage::progress::remembered_student;
+use labkit_local::storage::{CourseKey, LabState, State};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::current_student::STUDENT_VARIABLE;
-use labkit_storage::environment::variable;
-use labkit_storage::progress::remembered_student;
-use labkit_storage::{CourseKey, LabState, State};
 use labkit_text::text;
 
 use crate::commands::stop;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use labkit_local::storage::{ClusterRecord, LabState};
 use labkit_real_cluster::ClusterError;
 use labkit_screen::{Failure, Screen};
-use labkit_storage::{ClusterRecord, LabState};
 use labkit_text::text;
 use nix::sys::signal::Signal;
 
@@ -36,7 +36,7 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<Optio
     let cleaned = match lab.cluster_record().filter(|record| record.kept.is_some()) {
         Some(cleaned) => Ok(cleaned),
         // This reads the kubeconfig again, in which the address or the credentials may have changed.
-        None => labkit_daemon::clean_up(&record).map(|()| record.clone()),
+        None => labkit_local::daemon::clean_up(&record).map(|()| record.clone()),
     };
     drop(progress);
     let cleaned = match cleaned {

@@ -5,14 +5,14 @@ mod in_place;
 use std::time::Duration;
 
 use clap::Args;
-use labkit_class_client::send_rest;
 use labkit_commands::arguments::LabSelector;
 use labkit_live::protocol::requests;
+use labkit_local::class_client::send_rest;
+use labkit_local::storage::running::find_cluster;
+use labkit_local::storage::unfinished::describe_progress;
+use labkit_local::storage::{ClusterRecord, LabState, SavedWork, State};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::running::find_cluster;
-use labkit_storage::unfinished::describe_progress;
-use labkit_storage::{ClusterRecord, LabState, SavedWork, State};
 use labkit_text::text;
 use labkit_work::EndReason;
 use nix::sys::signal::{Signal, kill};

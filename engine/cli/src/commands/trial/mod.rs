@@ -10,10 +10,12 @@ use std::time::Duration;
 use labkit_commands::check::finding_lines;
 use labkit_commands::trial::{self, CommandArguments, TrialArguments};
 use labkit_course::{LabFolder, manifest_files};
-use labkit_course_files::FolderFiles;
-use labkit_daemon::open_files;
 use labkit_files::Access;
 use labkit_handout::require_checks;
+use labkit_local::course_files::FolderFiles;
+use labkit_local::daemon::open_files;
+use labkit_local::storage::files::write_file;
+use labkit_local::storage::running::find_lab;
 use labkit_notation::manifests::Manifests;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_operator_trials::{
@@ -24,8 +26,6 @@ use labkit_reports::report::{Report, Verdict};
 use labkit_run::program_cases::LIVE_SEEDS;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_read};
 use labkit_sim::Seed;
-use labkit_storage::files::write_file;
-use labkit_storage::running::find_lab;
 use labkit_text::{Text, text};
 
 use super::grade::install_interrupt_flag;

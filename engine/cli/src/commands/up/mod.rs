@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 use labkit_cluster::spec::ApiServerSpec;
 use labkit_cluster::{BootError, Cluster, ClusterSpec, ServeError, ServeOptions, ServedEndpoints};
 use labkit_commands::status::{print_env, public_variables};
-use labkit_daemon::{ShutdownSignals, components, open_files, serve_without_tasks};
 use labkit_live::LiveLab;
+use labkit_local::daemon::{ShutdownSignals, components, open_files, serve_without_tasks};
+use labkit_local::storage::{LabState, State};
 use labkit_screen::layout::millis;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::{Pace, World};
-use labkit_storage::{LabState, State};
 use labkit_text::text;
 use serde::Serialize;
 

@@ -8,12 +8,12 @@ use std::time::Duration;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::watch::{Page, task_rows};
 use labkit_commands::{check, hint, lesson};
-use labkit_daemon::ask_if_running;
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
 use labkit_live::protocol::requests;
+use labkit_local::daemon::ask_if_running;
+use labkit_local::storage::LabState;
+use labkit_local::storage::running::select_lab;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::LabState;
-use labkit_storage::running::select_lab;
 use labkit_text::text;
 use tokio::time::Instant;
 
