@@ -13,7 +13,7 @@ use labkit_real_cluster::{
 use labkit_replay::GradeOptions;
 use labkit_reports::report::Report;
 use labkit_screen::{Failure, cannot_write};
-use labkit_submission_files::unpack::unpack;
+use labkit_submissions::unpack::unpack;
 use labkit_text::{Text, text};
 use tempfile::TempDir;
 

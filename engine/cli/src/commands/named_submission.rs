@@ -8,10 +8,10 @@ use labkit_grader::run::Replayer;
 use labkit_live::session::{load_submission, load_submission_in_lab};
 use labkit_local::course_files::{FolderFiles, with_folder};
 use labkit_screen::{Failure, Screen};
-use labkit_submission_files::SubmissionFiles;
-use labkit_submission_files::commands::find_command;
-use labkit_submission_files::manifests::FoundHomework;
-use labkit_submission_files::sources::find_sources;
+use labkit_submissions::SubmissionFiles;
+use labkit_submissions::commands::find_command;
+use labkit_submissions::manifests::FoundHomework;
+use labkit_submissions::sources::find_sources;
 use labkit_text::{Text, text};
 
 /// Loads a student's submission from a folder, a ZIP file or a single file. It may consist of the sources of programs, of

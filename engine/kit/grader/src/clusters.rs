@@ -8,7 +8,7 @@ use std::sync::atomic::AtomicBool;
 use labkit_real_cluster::{ClusterPool, NoGrade, PoolJob};
 use labkit_replay::{GradeOptions, refused_manifests, summarize_work};
 use labkit_reports::report::{Outcome, Report};
-use labkit_submission_files::unpack::unpack;
+use labkit_submissions::unpack::unpack;
 use labkit_text::{Language, Text, text};
 use tempfile::TempDir;
 

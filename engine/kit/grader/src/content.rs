@@ -10,7 +10,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use labkit_sim::seed::fnv1a;
-use labkit_submission_files::file_tree::{FileTree, Location};
+use labkit_submissions::file_tree::{FileTree, Location};
 
 /// Maximum number of files and folders in a digest. Larger submissions have no digest and are always graded again.
 const ENTRIES_MAX: usize = 10_000;
@@ -194,9 +194,7 @@ mod tests {
             let archive = home.path().join(name);
             fs::write(
                 &archive,
-                labkit_submission_files::kept::zipped(
-                    [("kim/a", &b"1"[..]), ("kim2/a", text.as_bytes())].into(),
-                ),
+                labkit_submissions::kept::zipped([("kim/a", &b"1"[..]), ("kim2/a", text.as_bytes())].into()),
             )
             .unwrap();
             let paths = ["kim", "kim2"].map(|student| archive.join(student));

@@ -13,13 +13,13 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_roster::Roster;
-use labkit_roster::table::TABLE_BYTES_MAX;
-use labkit_submission_files::manifests::labs_with_manifests;
-use labkit_submission_files::names::student_of_file;
-use labkit_submission_files::printable::readable;
-use labkit_submission_files::sources::files_at;
-use labkit_submission_files::survey::Outline;
+use labkit_submissions::manifests::labs_with_manifests;
+use labkit_submissions::names::student_of_file;
+use labkit_submissions::printable::readable;
+use labkit_submissions::roster::Roster;
+use labkit_submissions::roster::table::TABLE_BYTES_MAX;
+use labkit_submissions::sources::files_at;
+use labkit_submissions::survey::Outline;
 use labkit_text::{Text, text};
 
 use crate::download::{Download, Upload};

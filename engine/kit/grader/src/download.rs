@@ -8,14 +8,14 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use labkit_course::LabFolder;
 use labkit_reports::report::{Platform, Source};
-use labkit_roster::Student;
-use labkit_submission_files::file_tree::{Entry, EntryKind, FileTree, Location};
-use labkit_submission_files::manifests::object_names;
-use labkit_submission_files::names::{PlatformName, is_export, student_of_file};
-use labkit_submission_files::printable::readable;
-use labkit_submission_files::sources::is_source;
-use labkit_submission_files::survey::{Outline, survey};
-use labkit_submission_files::{
+use labkit_submissions::file_tree::{Entry, EntryKind, FileTree, Location};
+use labkit_submissions::manifests::object_names;
+use labkit_submissions::names::{PlatformName, is_export, student_of_file};
+use labkit_submissions::printable::readable;
+use labkit_submissions::roster::Student;
+use labkit_submissions::sources::is_source;
+use labkit_submissions::survey::{Outline, survey};
+use labkit_submissions::{
     UNSUPPORTED_ARCHIVES, has_several_authors, has_submissions, is_in_several_folders, is_submission,
     is_submission_file, is_submission_name,
 };

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use labkit_roster::Student;
-use labkit_submission_files::printable::readable;
+use labkit_submissions::printable::readable;
+use labkit_submissions::roster::Student;
 use serde::Deserialize;
 
 pub(crate) const METADATA: &str = "submission_metadata.yml";

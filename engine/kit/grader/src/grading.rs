@@ -7,7 +7,7 @@ use std::sync::{Once, OnceLock};
 use labkit_course::LabFolder;
 use labkit_replay::report::empty;
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
-use labkit_submission_files::kept::Kept;
+use labkit_submissions::kept::Kept;
 use labkit_text::Text;
 use parking_lot::Mutex;
 

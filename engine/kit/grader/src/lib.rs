@@ -72,8 +72,8 @@ pub use gradebook::{
 };
 pub use grading::{Event, Grading};
 pub use history::counted_version;
-pub use labkit_roster::{Enrollment, Roster, Student};
-pub use labkit_submission_files::printable::readable;
+pub use labkit_submissions::printable::readable;
+pub use labkit_submissions::roster::{Enrollment, Roster, Student};
 pub use limits::Limits;
 pub use out_folder::remove_results;
 pub use output::{Output, describe_kept};

@@ -10,7 +10,7 @@ use labkit_live::protocol::ErrorReply;
 use labkit_replay::GradeOptions;
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
-use labkit_submission_files::kept::Kept;
+use labkit_submissions::kept::Kept;
 use labkit_text::{Language, Text};
 use labkit_work::Version;
 use serde::{Deserialize, Serialize};

@@ -8,9 +8,9 @@ use labkit_course::policy::{LatePenalty, Override};
 use labkit_course::{LabFolder, PolicyFile};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::did_you_mean;
-use labkit_roster::{Roster, id_key};
-use labkit_submission_files::sources::program_files;
-use labkit_submission_files::time::WrittenTime;
+use labkit_submissions::roster::{Roster, id_key};
+use labkit_submissions::sources::program_files;
+use labkit_submissions::time::WrittenTime;
 use labkit_text::{Text, text};
 
 use crate::penalty::deadline;

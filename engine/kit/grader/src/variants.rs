@@ -12,7 +12,7 @@ use labkit_course::variants::{starting_seed, student_seed};
 use labkit_course::{LabFolder, Submission};
 use labkit_replay::GradeOptions;
 use labkit_reports::report::Report;
-use labkit_roster::is_same_alias;
+use labkit_submissions::roster::is_same_alias;
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 

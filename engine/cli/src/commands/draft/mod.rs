@@ -16,7 +16,7 @@ use labkit_local::storage::LabState;
 use labkit_notation::document::decode;
 use labkit_notation::manifests::Manifests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, cannot_read};
-use labkit_submission_files::manifests::FoundManifests;
+use labkit_submissions::manifests::FoundManifests;
 use labkit_text::text;
 use serde::Serialize;
 use serde_json::Value;

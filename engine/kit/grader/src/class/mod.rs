@@ -18,10 +18,10 @@ use std::sync::Arc;
 
 use labkit_course::variants::student_seed;
 use labkit_reports::report::{GradedSubmission, Platform, Question, Source};
-use labkit_roster::{Roster, Student};
-use labkit_submission_files::names::student_of_file;
-use labkit_submission_files::printable::readable;
-use labkit_submission_files::time::WrittenTime;
+use labkit_submissions::names::student_of_file;
+use labkit_submissions::printable::readable;
+use labkit_submissions::roster::{Roster, Student};
+use labkit_submissions::time::WrittenTime;
 use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 

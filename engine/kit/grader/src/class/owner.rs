@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_reports::report::Platform;
-use labkit_roster::{Match, Roster, Student};
+use labkit_submissions::roster::{Match, Roster, Student};
 use labkit_text::{Text, text};
 
 use crate::download::Upload;

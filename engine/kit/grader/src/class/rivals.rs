@@ -1,7 +1,7 @@
 //! A student's uploads whose order is unknown, and the several submissions in one upload.
 
 use labkit_reports::report::Doubt;
-use labkit_submission_files::SubmissionFiles;
+use labkit_submissions::SubmissionFiles;
 
 use super::StudentSubmission;
 use crate::content::{LargeFiles, digests};

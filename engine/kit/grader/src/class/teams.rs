@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use labkit_reports::report::{Platform, Source};
-use labkit_roster::{Roster, Worksheet, contains_name};
-use labkit_submission_files::names::student_of_file;
-use labkit_submission_files::printable::readable;
-use labkit_submission_files::time::WrittenTime;
+use labkit_submissions::names::student_of_file;
+use labkit_submissions::printable::readable;
+use labkit_submissions::roster::{Roster, Worksheet, contains_name};
+use labkit_submissions::time::WrittenTime;
 use labkit_text::{Text, text};
 
 use super::Candidate;

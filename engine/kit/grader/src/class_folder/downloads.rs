@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_reports::report::{Platform, Source};
-use labkit_roster::{Enrollment, Roster, Student};
+use labkit_submissions::roster::{Enrollment, Roster, Student};
 use labkit_text::{Text, text};
 use serde::Deserialize;
 

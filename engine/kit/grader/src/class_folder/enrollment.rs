@@ -9,7 +9,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_roster::{Column, Enrollment, Roster, Student, id_key, is_same_name};
+use labkit_submissions::roster::{Column, Enrollment, Roster, Student, id_key, is_same_name};
 
 use super::Member;
 

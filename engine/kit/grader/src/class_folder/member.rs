@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use jiff::{SignedDuration, Timestamp};
-use labkit_roster::table::Table;
-use labkit_roster::{Enrollment, Student};
+use labkit_submissions::roster::table::Table;
+use labkit_submissions::roster::{Enrollment, Student};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 

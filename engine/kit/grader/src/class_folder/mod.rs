@@ -28,7 +28,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_roster::Roster;
+use labkit_submissions::roster::Roster;
 use labkit_text::{Language, Text};
 
 pub use crate::doubts::DECISIONS;

@@ -14,7 +14,7 @@ pub(crate) mod of_work;
 pub(crate) mod rivals;
 
 use labkit_reports::report::{CheckReport, Doubt, Gains, GradedSubmission, Report};
-use labkit_roster::Roster;
+use labkit_submissions::roster::Roster;
 use labkit_text::Text;
 
 pub use decisions::{DECISIONS, Decision, Decisions};

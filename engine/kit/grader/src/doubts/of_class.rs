@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_reports::report::{ClassReport, Doubt, GradedSubmission, Question, Work};
-use labkit_roster::Roster;
+use labkit_submissions::roster::Roster;
 use labkit_text::Text;
 
 use super::of_work::all_or_nothing;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Zoned;
 use jiff::tz::TimeZone;
 use labkit_reports::report::{Doubt, Gains, GradedSubmission, Outcome, Platform, Question, Reading, Source};
-use labkit_roster::{Enrollment, Roster, Student, id_key};
+use labkit_submissions::roster::{Enrollment, Roster, Student, id_key};
 use labkit_text::{Text, text};
 
 use super::deadlines::{Deadlines, TimeQuestion};

@@ -9,8 +9,8 @@ use labkit_course::policy::LatePenalty;
 use labkit_reports::report::{
     Doubt, Gains, GradedSubmission, Platform, Question, Reading, Source, WorkChoice,
 };
-use labkit_roster::Receipt;
-use labkit_submission_files::time::WrittenTime;
+use labkit_submissions::roster::Receipt;
+use labkit_submissions::time::WrittenTime;
 use labkit_text::{Text, text};
 
 use super::{Grade, SeenInTime};

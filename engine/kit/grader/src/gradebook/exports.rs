@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use handlebars::html_escape;
 use labkit_reports::report::Platform;
 use labkit_reports::report::csv::line;
-use labkit_roster::{Enrollment, Roster, Student, Worksheet};
+use labkit_submissions::roster::{Enrollment, Roster, Student, Worksheet};
 use labkit_text::Language;
 
 use super::platform::PlatformColumn;

@@ -9,7 +9,7 @@ use labkit_files::{FileChange, Replacement};
 use labkit_reports::copies::Finding;
 use labkit_reports::report::csv::{id_cell, line};
 use labkit_reports::report::{GradedSubmission, Question};
-use labkit_roster::{Enrollment, Roster, Student};
+use labkit_submissions::roster::{Enrollment, Roster, Student};
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};

@@ -37,7 +37,7 @@ use std::path::PathBuf;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use labkit_reports::report::{ClassReport, GradedSubmission, Question};
-use labkit_roster::Student;
+use labkit_submissions::roster::Student;
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

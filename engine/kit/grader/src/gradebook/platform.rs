@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_reports::report::Platform;
-use labkit_roster::table::parse_number;
-use labkit_roster::{Assignment, Receipt, Roster, Student, Worksheet, id_key};
+use labkit_submissions::roster::table::parse_number;
+use labkit_submissions::roster::{Assignment, Receipt, Roster, Student, Worksheet, id_key};
 use labkit_text::{Language, Text, text};
 
 use super::{Grade, GradedLab, Status};

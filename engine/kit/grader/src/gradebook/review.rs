@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_reports::report::{Doubt, GradedSubmission, Outcome, Reading, Source};
-use labkit_roster::Enrollment;
-use labkit_roster::table::parse_number;
 use labkit_sim::seed::fnv1a;
+use labkit_submissions::roster::Enrollment;
+use labkit_submissions::roster::table::parse_number;
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 use labkit_course::{MemoryFiles, PolicyFile};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_reports::report::{GradedSubmission, Outcome, Platform, Source};
-use labkit_roster::Roster;
+use labkit_submissions::roster::Roster;
 
 use super::*;
 use crate::rules::{KnownLab, Rules};

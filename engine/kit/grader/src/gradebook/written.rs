@@ -12,8 +12,8 @@ use labkit_files::{Access, EditableFile, KeptFile, Replacement, copy_aside, repl
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_reports::report::GradedSubmission;
 use labkit_reports::report::csv::{id_cell, line};
-use labkit_roster::table::{Record, SEPARATORS, Table, parse_number};
 use labkit_sim::seed::fnv1a;
+use labkit_submissions::roster::table::{Record, SEPARATORS, Table, parse_number};
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -12,9 +12,9 @@ use labkit_notation::document::decode;
 use labkit_replay::{GradeOptions, written_answers};
 use labkit_reports::report::{Outcome, Report};
 use labkit_screen::Failure;
-use labkit_submission_files::file_tree::{FileTree, Location};
-use labkit_submission_files::kept::{Kept, KeptFile};
-use labkit_submission_files::{RECORDS_START, SubmissionFiles};
+use labkit_submissions::file_tree::{FileTree, Location};
+use labkit_submissions::kept::{Kept, KeptFile};
+use labkit_submissions::{RECORDS_START, SubmissionFiles};
 use labkit_text::{Language, Text, text};
 use labkit_work::{
     Candidate, Choice, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work, WorkError,

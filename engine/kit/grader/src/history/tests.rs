@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 
 use labkit_reports::report::{Outcome, Report, Source, UnconfirmedClaim};
-use labkit_roster::Roster;
+use labkit_submissions::roster::Roster;
 use labkit_text::Language;
 use labkit_work::{Cause, HomeFiles, Journal, JournalHeader, Work};
 use serde_json::json;

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_reports::report::OtherAnswer;
-use labkit_submission_files::printable::readable;
+use labkit_submissions::printable::readable;
 use labkit_work::{Candidate, EntryId};
 
 use super::{History, WrittenAnswers};

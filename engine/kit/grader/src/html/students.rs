@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use handlebars::html_escape;
 use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Verdict, WorkStep};
-use labkit_roster::Student;
+use labkit_submissions::roster::Student;
 use labkit_text::text;
 use serde::Serialize;
 

@@ -1,7 +1,7 @@
 //! Tests the content, the escaping and the size of reports.
 
 use labkit_reports::report::{ClassReport, GradedSubmission, Tries, Work, WorkStep};
-use labkit_roster::Roster;
+use labkit_submissions::roster::Roster;
 use labkit_text::{Language, Text};
 use serde_json::json;
 

@@ -15,7 +15,7 @@ use std::thread;
 use std::time::Duration;
 
 use labkit_reports::report::{Difference, Outcome};
-use labkit_submission_files::kept::Kept;
+use labkit_submissions::kept::Kept;
 use labkit_text::{Language, Text, text};
 use labkit_work::Version;
 use nix::sys::signal::Signal;

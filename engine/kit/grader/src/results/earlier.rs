@@ -8,7 +8,7 @@ use std::{fs, io};
 
 use labkit_course::variants::student_seed;
 use labkit_reports::report::{ClassReport, Doubt, GradedSubmission, Outcome, Source};
-use labkit_roster::{Roster, Student};
+use labkit_submissions::roster::{Roster, Student};
 use labkit_text::text;
 
 use super::{MadeWith, Results, StoredReport, upgrade};

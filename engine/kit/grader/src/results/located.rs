@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use labkit_course::Submission;
 use labkit_course::variants::student_seed;
 use labkit_screen::Failure;
-use labkit_submission_files::names::student_of_file;
-use labkit_submission_files::printable::readable;
+use labkit_submissions::names::student_of_file;
+use labkit_submissions::printable::readable;
 use labkit_text::text;
 
 use super::{SUBMISSIONS, StoredReport};

@@ -23,7 +23,7 @@ use labkit_course::variants::starting_seed;
 use labkit_files::FileChange;
 use labkit_reports::report::{ClassReport, GradedSubmission, Report, Source, Visibility};
 use labkit_sim::seed::fnv1a;
-use labkit_submission_files::kept::Kept;
+use labkit_submissions::kept::Kept;
 use labkit_text::Language;
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};

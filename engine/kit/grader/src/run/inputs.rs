@@ -10,9 +10,9 @@ use jiff::{Timestamp, Zoned};
 use labkit_course::{LabFolder, LoadedCourse, MemoryFiles, PolicyFile};
 use labkit_files::{Access, EditableFile};
 use labkit_handout::require_checks;
-use labkit_roster::Roster;
-use labkit_roster::table::TABLE_BYTES_MAX;
-use labkit_submission_files::printable::readable;
+use labkit_submissions::printable::readable;
+use labkit_submissions::roster::Roster;
+use labkit_submissions::roster::table::TABLE_BYTES_MAX;
 use labkit_text::{Text, text};
 
 use super::decide::{self, NewDecision};

@@ -15,7 +15,7 @@ use labkit_replay::{GradeOptions, RunHistory};
 use labkit_reports::report::Report;
 use labkit_reports::store_history::StoreHistory;
 use labkit_screen::Failure;
-use labkit_submission_files::sources::student_programs;
+use labkit_submissions::sources::student_programs;
 use labkit_text::{Language, text};
 
 use super::host::{LabSource, WorkerCommand};

@@ -6,7 +6,7 @@ use std::{fs, io};
 
 use jiff::{Timestamp, Zoned};
 use labkit_files::{Access, replace};
-use labkit_roster::{Roster, Student};
+use labkit_submissions::roster::{Roster, Student};
 use serde::{Deserialize, Serialize};
 
 use super::options::RunOptions;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use labkit_course::translations::catalogues;
 use labkit_course::{LabFolder, MemoryFiles};
 use labkit_handout::{Handout, copy_of_lab};
-use labkit_submission_files::sources::student_programs;
+use labkit_submissions::sources::student_programs;
 use labkit_text::text;
 
 use super::error::RunError;

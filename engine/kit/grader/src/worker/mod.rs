@@ -15,7 +15,7 @@ use labkit_real_cluster::require_portable_steps;
 use labkit_replay::{GradeOptions, grade, summarize_work};
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
-use labkit_submission_files::kept::Kept;
+use labkit_submissions::kept::Kept;
 use labkit_text::{Language, Text, text};
 
 use crate::grade_result::Replay;

@@ -8,7 +8,7 @@ use labkit_course::{LabFolder, Submission};
 use labkit_live::protocol::ErrorReply;
 use labkit_replay::{GradeOptions, Grading, Keep, grade};
 use labkit_screen::Failure;
-use labkit_submission_files::manifests::FoundHomework;
+use labkit_submissions::manifests::FoundHomework;
 use labkit_text::{Language, text};
 
 use super::extend_time;

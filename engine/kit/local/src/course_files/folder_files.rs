@@ -6,7 +6,7 @@ use std::path::{Component, Path, PathBuf};
 
 use labkit_course::Files;
 use labkit_notation::manifests::{ManifestFile, is_left_by_tool};
-use labkit_submission_files::manifests::FoundManifests;
+use labkit_submissions::manifests::FoundManifests;
 use labkit_text::{Text, text};
 
 /// Maximum size of a file of a course, in bytes.

@@ -12,6 +12,7 @@
 //! - [`manifests`]: finds homework that is only manifests, among the files that `repository` lists.
 //! - [`kept`]: the copy of a submission for later runs. [`printable`]: escapes names for output. [`time`]: parses the times
 //!   that platforms write.
+//! - [`roster`]: the students of a course.
 //! - [`unpack`]: turns an upload into a folder, for the command that builds its image.
 //!
 //! Invariants: an error names the files that were found instead. Only `unpack` writes to the disk.
@@ -30,6 +31,7 @@ pub mod names;
 pub mod printable;
 mod recognition;
 mod repository;
+pub mod roster;
 pub mod sources;
 mod submission;
 pub mod survey;

@@ -6,13 +6,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::LazyLock;
 
-use labkit_submission_files::printable::readable;
 use regex::Regex;
 use unicode_normalization::UnicodeNormalization;
 
-use crate::assignment::canvas_title;
-use crate::student::{Column, Enrollment, Student};
-use crate::table::Record;
+use crate::printable::readable;
+use crate::roster::assignment::canvas_title;
+use crate::roster::student::{Column, Enrollment, Student};
+use crate::roster::table::Record;
 
 /// Maximum number of title rows above the header.
 pub(crate) const TITLE_ROWS_MAX: usize = 20;

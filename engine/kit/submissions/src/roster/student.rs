@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use labkit_submission_files::names::id_key;
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
+
+use crate::names::id_key;
 
 /// Maximum number of words in a name whose order may vary.
 const WORDS_MAX: usize = 8;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use labkit_reports::report::Platform;
 use unicode_normalization::UnicodeNormalization;
 
-use crate::id_key;
-use crate::table::{Record, parse_number};
+use crate::roster::id_key;
+use crate::roster::table::{Record, parse_number};
 
 /// A column of a platform's gradebook.
 #[derive(Debug, Clone, PartialEq)]

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 
-use crate::Receipt;
-use crate::assignment::Assignment;
-use crate::columns::{Columns, HeaderRow};
-use crate::id_key;
-use crate::student::{Column, Student};
-use crate::table::{ROWS_MAX, Record, SEPARATORS, Table, parse_number};
-use crate::worksheet::{Worksheet, participant};
+use crate::roster::Receipt;
+use crate::roster::assignment::Assignment;
+use crate::roster::columns::{Columns, HeaderRow};
+use crate::roster::id_key;
+use crate::roster::student::{Column, Student};
+use crate::roster::table::{ROWS_MAX, Record, SEPARATORS, Table, parse_number};
+use crate::roster::worksheet::{Worksheet, participant};
 
 /// Maximum number of problems that are reported for a file.
 pub(crate) const PROBLEMS_MAX: usize = 20;

@@ -16,9 +16,9 @@ use std::sync::LazyLock;
 use labkit_reports::report::csv::line;
 use regex::Regex;
 
-use crate::columns::TITLE_ROWS_MAX;
-use crate::student::team_key;
-use crate::table::{Record, parse_number};
+use crate::roster::columns::TITLE_ROWS_MAX;
+use crate::roster::student::team_key;
+use crate::roster::table::{Record, parse_number};
 
 /// The date in a part of a status, such as `Extension granted until: Monday, 12 October 2026, 11:59 PM`.
 static EXTENSION: LazyLock<Regex> =

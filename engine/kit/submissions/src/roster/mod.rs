@@ -17,15 +17,14 @@ mod worksheet;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use file::{PROBLEMS_MAX, RosterEntry, RosterFile};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_reports::report::{Platform, Source};
 use labkit_text::{Text, text};
-
-use file::{PROBLEMS_MAX, RosterEntry, RosterFile};
 use student::name_keys;
 
+pub use crate::names::id_key;
 pub use assignment::Assignment;
-pub use labkit_submission_files::names::id_key;
 pub use student::{Column, Enrollment, Student, contains_name, is_same_alias, is_same_name, team_key};
 pub use worksheet::Worksheet;
 
