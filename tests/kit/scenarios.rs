@@ -1,9 +1,9 @@
 //! The import of killercoda and Katacoda scenarios.
 
 use labkit_course::{MemoryFiles, load_lab};
+use labkit_draft::scenario::{ImportedLab, Scenario};
 use labkit_live::readme::{Folds, Part, Readme};
 use labkit_notation::diagnostic::render_plain;
-use labkit_scenario::{ImportedLab, Scenario};
 use labkit_text::Language;
 use serde_json::{Value, json};
 

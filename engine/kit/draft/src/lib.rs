@@ -7,6 +7,7 @@
 //! - `objects`: what a task's solution has written. `goals`: what the task asks for. `may_change`: its rule.
 //! - `checks` writes the goals into `lab.yaml`, and `page` into the instructions. `written_check` is one entry there.
 //! - `edits`: merges a new draft with the author's edits.
+//! - [`scenario`]: a lab from a killercoda or Katacoda scenario instead.
 //! - [`template`]: a lab or a course that starts from an example instead. `folder_name`: the names that they can have.
 //!
 //! Invariants: each check that is turned on was seen to pass with the solution. Each value of the solution is in a check or in a comment.
@@ -24,6 +25,7 @@ mod names;
 mod objects;
 mod page;
 mod plan;
+pub mod scenario;
 pub mod template;
 #[cfg(test)]
 mod tests;

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use labkit_draft::scenario::{ImportError, ImportedLab, Scenario, ScenarioGap, TaskOutcome};
 use labkit_files::Files;
 use labkit_local::course_files::FolderFiles;
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_scenario::{ImportError, ImportedLab, Scenario, ScenarioGap, TaskOutcome};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_text::{Text, text};
 use serde::Serialize;

@@ -8,10 +8,10 @@ use labkit_reports::report::{TaskReport, Verdict};
 use labkit_text::{Text, text};
 use serde::Serialize;
 
-use crate::backend::Backend;
-use crate::lab_files::Adjustments;
-use crate::rehearsal::{SEED, ScenarioGap, Verification, rehearse};
-use crate::scenario::{Scenario, Task};
+use crate::scenario::backend::Backend;
+use crate::scenario::content::{Scenario, Task};
+use crate::scenario::lab_files::Adjustments;
+use crate::scenario::rehearsal::{SEED, ScenarioGap, Verification, rehearse};
 
 #[derive(Debug)]
 pub struct ImportedLab {

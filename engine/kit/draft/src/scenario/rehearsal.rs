@@ -14,7 +14,7 @@ use labkit_steps::{Step, last_line, run_unlisted};
 use labkit_text::{Text, text};
 use serde::Serialize;
 
-use crate::lab_files::SOLUTION;
+use crate::scenario::lab_files::SOLUTION;
 
 pub(crate) const SEED: u64 = 1;
 

@@ -12,8 +12,8 @@ mod scan;
 
 use std::ops::Range;
 
-use crate::reader::Reader;
-use crate::solution::Block;
+use crate::scenario::reader::Reader;
+use crate::scenario::solution::Block;
 use headings::Placement;
 use scan::Part;
 

@@ -6,7 +6,7 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::{decode, decode_leniently};
 use labkit_text::{Text, text};
 
-use crate::index::{INDEX, Index};
+use crate::scenario::index::{INDEX, Index};
 
 /// The folder of the lab with the scenario's own files.
 const COPIES: &str = "scenario";

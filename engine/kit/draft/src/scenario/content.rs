@@ -4,12 +4,12 @@ use labkit_course::{Files, MemoryFiles};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 
-use crate::assets::{AssetScript, asset_scripts, undeclared};
-use crate::backend::Backend;
-use crate::index::{Index, Step};
-use crate::page::{self, ConvertedPage};
-use crate::reader::{Reader, read_index};
-use crate::solution::inputs;
+use crate::scenario::assets::{AssetScript, asset_scripts, undeclared};
+use crate::scenario::backend::Backend;
+use crate::scenario::index::{Index, Step};
+use crate::scenario::page::{self, ConvertedPage};
+use crate::scenario::reader::{Reader, read_index};
+use crate::scenario::solution::inputs;
 
 const MINUTES_PER_STEP: u32 = 10;
 const MINUTES_MAX: u32 = 240;

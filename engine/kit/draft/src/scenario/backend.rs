@@ -3,7 +3,7 @@
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use crate::reader::Reader;
+use crate::scenario::reader::Reader;
 
 pub(crate) const CONTROL_PLANE: &str = "controlplane";
 pub(crate) const WORKER: &str = "node01";

@@ -6,10 +6,10 @@ use labkit_course::MemoryFiles;
 use labkit_notation::document::to_compact_yaml;
 use serde_json::{Value, json};
 
-use crate::backend::{CONTROL_PLANE, storage_class};
-use crate::page::literal;
-use crate::scenario::{Scenario, Section, Task};
-use crate::solution::inputs;
+use crate::scenario::backend::{CONTROL_PLANE, storage_class};
+use crate::scenario::content::{Scenario, Section, Task};
+use crate::scenario::page::literal;
+use crate::scenario::solution::inputs;
 
 pub(crate) const SOLUTION: &str = "solution/submission.yaml";
 

@@ -1,7 +1,7 @@
 //! A code block of a scenario, with the action that follows it, as in "```{{exec}}".
 
-use crate::backend::WORKER;
-use crate::solution::{Block, is_manifest};
+use crate::scenario::backend::WORKER;
+use crate::scenario::solution::{Block, is_manifest};
 
 const SHELLS: [&str; 5] = ["bash", "console", "sh", "shell", "zsh"];
 

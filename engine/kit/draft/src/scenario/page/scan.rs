@@ -8,7 +8,7 @@ use labkit_notation::shell_words::shell_quoted;
 use regex::{Captures, Regex};
 
 use super::code::{Action, Code};
-use crate::solution::with_input;
+use crate::scenario::solution::with_input;
 
 /// Matches the opening fence of a code block. The groups are its prefix, the fence, and the language.
 static FENCE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^([ \t>]*)(`{3,}|~{3,})\s*([\w+-]*)[^`]*$"));

@@ -4,7 +4,7 @@ use labkit_course::page::{Link, Page};
 use labkit_text::{Text, text};
 
 use super::replaced;
-use crate::reader::Reader;
+use crate::scenario::reader::Reader;
 
 const SCHEMES: [&str; 3] = ["http://", "https://", "mailto:"];
 
