@@ -16,6 +16,7 @@
 //!   `output`: writes them, and keeps the instructor's files. `out_folder`: tells them from those files.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
 //!   [`printing`]: the same for a terminal.
+//! - `solution`: how a student's objects differ from those of the lab's solution.
 //! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions. `clusters`: grades what
 //!   a worker has read on real clusters.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; `grade_result`: its result; [`Limits`]: its resource limits.
@@ -54,6 +55,7 @@ mod results;
 mod rules;
 pub mod run;
 mod sandbox;
+mod solution;
 mod stored;
 mod terms;
 mod variants;

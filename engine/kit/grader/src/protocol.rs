@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 
-use labkit_correction::{Example, ExampleKind};
 use labkit_course::Submission;
+use labkit_lint::example::{Example, ExampleKind};
 use labkit_live::protocol::ErrorReply;
 use labkit_replay::GradeOptions;
 use labkit_reports::copies::Fingerprint;

@@ -1,7 +1,7 @@
 //! Tests a lab with its own submissions, with `mutants` of its solution, and with `probes`. `free` lists the values of the
 //! solution that no check demands, and `silent_checks` the checks that no run has put to the test. `equivalents` sets aside
 //! the findings that the author has declared. `record` turns a live lab into one of the lab's own submissions, and
-//! [`own_submission`] has the rules for saving it.
+//! [`own_submission`] has the rules for saving it. [`example`] does the same with a student's submission.
 //!
 //! `lint_drills` tests the drills, or the part in a `drill_selection`. `lint_languages`, `page_commands` and `lint_numbers`
 //! test a course's translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
@@ -16,6 +16,7 @@ mod actions;
 mod drill_selection;
 pub mod effect;
 mod equivalents;
+pub mod example;
 pub mod executor;
 mod failures;
 mod free;

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use labkit_correction::{Example, ExampleKind, StudentWork};
 use labkit_files::{Files, read_files, replace_files};
 use labkit_grader::LocatedSubmission;
+use labkit_lint::example::{Example, ExampleKind, StudentWork};
 use labkit_local::storage::files::folder_failure;
 use labkit_local::storage::replaced;
 use labkit_screen::{Exit, Failure, Outcome, Screen};

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use labkit_correction::{Example, ExampleKind, StudentWork};
 use labkit_course::{LabFolder, Submission, UNTRUSTED_FILE};
 use labkit_handout::Handout;
+use labkit_lint::example::{Example, ExampleKind, StudentWork};
 use labkit_replay::{GradeOptions, RunHistory};
 use labkit_reports::report::Report;
 use labkit_reports::store_history::StoreHistory;

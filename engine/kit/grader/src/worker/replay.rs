@@ -2,7 +2,6 @@
 
 use std::sync::OnceLock;
 
-use labkit_correction::SolutionObjects;
 use labkit_course::{LabFolder, Submission};
 use labkit_replay::{GradeOptions, Grading, Keep, grade, refused_manifests, summarize_work};
 use labkit_reports::report::Report;
@@ -13,6 +12,7 @@ use crate::grade_result::Replay;
 use crate::html::player;
 use crate::limits::{self, Limits};
 use crate::protocol::GradeRequest;
+use crate::solution::SolutionObjects;
 use crate::variants::Claim;
 
 /// Gives the process its full CPU time again.

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use labkit_correction::{Example, StudentWork};
 use labkit_course::{LabFolder, Submission};
+use labkit_lint::example::{Example, StudentWork};
 use labkit_live::protocol::ErrorReply;
 use labkit_replay::{GradeOptions, Grading, Keep, grade};
 use labkit_screen::Failure;

@@ -1,5 +1,7 @@
 //! The objects that a lab's solution leaves in the cluster.
 
+mod comparison;
+
 use labkit_api::json::Json;
 use labkit_course::LabFolder;
 use labkit_notation::template::plain_text;
@@ -8,7 +10,7 @@ use labkit_replay::{Grading, Keep, Observation, for_verdicts};
 use labkit_reports::report::Difference;
 use serde_json::Value;
 
-use crate::comparison::compare;
+use comparison::compare;
 
 /// Maximum number of differences for one student.
 const DIFFERENCES_MAX: usize = 40;

@@ -1,10 +1,10 @@
 //! Turns a student's submission into one of the lab's own, by the rules of `labkit record`.
 
+mod anonymous;
+
 use std::collections::BTreeMap;
 
 use labkit_course::{LabFolder, Submission};
-use labkit_lint::own_submission::{RecordError, Role, extract_sources};
-use labkit_lint::record;
 use labkit_notation::document::to_compact_yaml;
 use labkit_replay::{GradeOptions, grade};
 use labkit_reports::report::Report;
@@ -14,7 +14,9 @@ use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::anonymous::without_names;
+use self::anonymous::without_names;
+use crate::own_submission::{RecordError, Role, extract_sources};
+use crate::record::record;
 
 /// A submission as it was graded.
 pub struct StudentWork {
