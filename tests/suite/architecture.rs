@@ -245,7 +245,7 @@ const DIRECT_WRITERS: &[&str] = &[
     "kit/grader/src/out_folder/removal.rs",
     "kit/grader/src/results/lab_folder.rs",
     "kit/grader/src/results/mod.rs",
-    "kit/grader/src/stored.rs",
+    "kit/gradebook/src/stored.rs",
 ];
 
 #[test]

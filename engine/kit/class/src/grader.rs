@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_grader::Overview;
+use labkit_gradebook::Overview;
 use labkit_text::{Language, Text};
 use parking_lot::{Condvar, Mutex};
 

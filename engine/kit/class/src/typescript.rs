@@ -1,6 +1,6 @@
 //! Generates the types of the class's scripts. Only the tests compile this.
 
-use labkit_grader::Feedback;
+use labkit_gradebook::Feedback;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 

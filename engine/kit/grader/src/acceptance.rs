@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use labkit_files::{Access, replace};
+use labkit_gradebook::GradedLab;
+use labkit_gradebook::result_paths::file_name;
 use labkit_reports::report::Source;
 use labkit_text::{Text, text};
 use labkit_work::EntryId;
 
 use crate::class::StudentSubmission;
-use crate::gradebook::GradedLab;
-use crate::result_paths::file_name;
 
 /// The folder beside a lab's `reports/`.
 pub(crate) const ACCEPTED: &str = ".accepted";

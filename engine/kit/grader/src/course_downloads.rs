@@ -12,6 +12,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
+use labkit_gradebook::{ClassTerms, KnownLab};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_submissions::manifests::labs_with_manifests;
 use labkit_submissions::names::student_of_file;
@@ -23,8 +24,6 @@ use labkit_submissions::survey::Outline;
 use labkit_text::{Text, text};
 
 use crate::download::{Download, Upload};
-use crate::gradebook::ClassTerms;
-use crate::rules::KnownLab;
 
 /// The downloads of a course.
 #[derive(Debug, Default)]

@@ -6,16 +6,13 @@
 //!   [`class_folder`] and [`class_work`]: the students of a class server, and the work that it has received.
 //! - `Class`: finds the student of each submission on the [`Roster`].
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
-//! - [`Rules`]: the grading policy, with its deadlines resolved. `penalty`: the cost of late work. `terms`: a student's
-//!   deadline and penalty, and the instructor's decision.
+//! - `terms`: a student's deadline and penalty, and the instructor's decision.
 //! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
-//! - `doubts`: the questions that keep a grade pending. [`Decisions`]: the instructor's answers.
+//! - `doubts`: the questions that keep a grade pending.
 //! - [`Grading`]: grades them and collects the results. `Results`: stores the reports, and finds those of an earlier run.
 //!   `content`: whether a submission has changed.
-//!   `commit_time`: when a repository was submitted. `result_paths`: the names of the files. `stored`: reads them.
-//!   `output`: writes them, and keeps the instructor's files. `out_folder`: tells them from those files.
-//! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
-//!   [`printing`]: the same for a terminal.
+//!   `commit_time`: when a repository was submitted. `out_folder`: tells labkit's files from the instructor's.
+//! - [`printing`]: shows a gradebook in a terminal.
 //! - `solution`: how a student's objects differ from those of the lab's solution.
 //! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions. `clusters`: grades what
 //!   a worker has read on real clusters.
@@ -38,25 +35,18 @@ mod course_downloads;
 mod doubts;
 mod download;
 mod grade_result;
-mod gradebook;
 mod gradescope_export;
 mod grading;
 mod history;
-mod html;
 mod limits;
 mod out_folder;
-mod output;
-mod penalty;
 mod pool;
 pub mod printing;
 mod protocol;
-mod result_paths;
 mod results;
-mod rules;
 pub mod run;
 mod sandbox;
 mod solution;
-mod stored;
 mod terms;
 mod variants;
 pub mod worker;
@@ -66,21 +56,14 @@ use labkit_test_translations as _;
 
 pub use acceptance::Acceptance;
 pub use commands::serve_command;
-pub use doubts::Decisions;
 pub use download::ClassError;
-pub use gradebook::{
-    Answer, AnswerSheet, Change, Concern, Feedback, Grade, Gradebook, GradedLab, LoweredGrade, Marking,
-    Overview, Remedy, Review, Row, Status, Ungraded, WrittenFiles, WrittenMark,
-};
 pub use grading::{Event, Grading};
 pub use history::counted_version;
 pub use labkit_submissions::printable::readable;
 pub use labkit_submissions::roster::{Enrollment, Roster, Student};
 pub use limits::Limits;
 pub use out_folder::remove_results;
-pub use output::{Output, describe_kept};
 pub use pool::{Pool, StartError};
 pub use results::LocatedSubmission;
-pub use rules::{KnownLab, Rules};
 pub use sandbox::SandboxError;
 pub use variants::Assignment;

@@ -3,10 +3,9 @@
 
 use jiff::Timestamp;
 use labkit_course::policy::LatePenalty;
+use labkit_gradebook::penalty::{days_late, deadline, penalty_percent};
 use labkit_work::{Candidate, EntryId, Receipt};
 use serde::{Deserialize, Serialize};
-
-use crate::penalty::{days_late, deadline, penalty_percent};
 
 /// Late work keeps at most this share, so that equal work that was on time is preferred even if there is no penalty.
 const LATE_SHARE_MAX: f64 = 1.0 - 1e-9;

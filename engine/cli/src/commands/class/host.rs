@@ -7,8 +7,9 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 
 use labkit_class::{ClassLab, Course, Folder, Host};
+use labkit_gradebook::KnownLab;
 use labkit_grader::class_folder::describe_problems;
-use labkit_grader::{KnownLab, class_work};
+use labkit_grader::class_work;
 use labkit_local::course_files::OpenCourse;
 use labkit_screen::{Failure, Screen};
 use labkit_text::{Language, Text};

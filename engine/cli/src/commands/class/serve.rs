@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_class::{Folder, Listener, Room};
 use labkit_files::FolderError;
-use labkit_grader::KnownLab;
+use labkit_gradebook::KnownLab;
 use labkit_grader::class_folder::{SETTINGS, check_settings, enrolled};
 use labkit_grader::run::{read_policy, read_rosters};
 use labkit_local::course_files::OpenCourse;

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use labkit_grader::Feedback;
+use labkit_gradebook::Feedback;
 use labkit_local::class_client::{Membership, printable};
 use labkit_screen::{Exit, Outcome, Screen, Style};
 use labkit_text::{Text, text};

@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use labkit_grader::Overview;
+use labkit_gradebook::Overview;
 use labkit_text::{Text, text};
 
 use crate::room::{Room, Subject};

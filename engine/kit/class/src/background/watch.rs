@@ -6,7 +6,7 @@ use std::thread::sleep;
 use std::time::{Duration, SystemTime};
 
 use jiff::Timestamp;
-use labkit_grader::AnswerSheet;
+use labkit_gradebook::AnswerSheet;
 use labkit_grader::class_folder::roster_files;
 use labkit_text::text;
 

@@ -7,8 +7,9 @@ mod yaml;
 
 use labkit_course::policy::GradingPolicy;
 use labkit_course::{MemoryFiles, PolicyFile};
+use labkit_gradebook::{KnownLab, Rules};
+use labkit_grader::Roster;
 use labkit_grader::class_folder::describe_problems;
-use labkit_grader::{KnownLab, Roster, Rules};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::Document;
 use labkit_text::Text;

@@ -3,8 +3,8 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use labkit_course::policy::{LabPolicy, LatePenalty, Override};
+use labkit_gradebook::{KnownLab, Rules};
 use labkit_grader::class_folder::Member;
-use labkit_grader::{KnownLab, Rules};
 use serde_json::{Value, json};
 
 use super::{Edit, Policy};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use labkit_grader::{Grade, Status};
+use labkit_gradebook::{Grade, Status};
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use labkit_course::policy::LatePenalty;
-use labkit_grader::{Marking, Remedy};
+use labkit_gradebook::{Marking, Remedy};
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -14,7 +14,7 @@ use std::time::Instant;
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_course::Lab;
-use labkit_grader::KnownLab;
+use labkit_gradebook::KnownLab;
 use labkit_grader::class_folder::{Member, Window, read_settings};
 use labkit_text::{Language, Text, text};
 use parking_lot::Mutex;

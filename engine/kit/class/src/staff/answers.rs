@@ -1,7 +1,7 @@
 //! Marks written answers, one question at a time.
 
 use jiff::Timestamp;
-use labkit_grader::{Answer, AnswerSheet, Marking};
+use labkit_gradebook::{Answer, AnswerSheet, Marking};
 use labkit_text::text;
 
 use super::Staff;

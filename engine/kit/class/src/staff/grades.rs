@@ -2,7 +2,8 @@
 
 use std::fs;
 
-use labkit_grader::{Enrollment, Feedback, Row};
+use labkit_gradebook::{Feedback, Row};
+use labkit_grader::Enrollment;
 use labkit_text::text;
 use warp::http::StatusCode;
 

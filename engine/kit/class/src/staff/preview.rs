@@ -1,7 +1,7 @@
 //! Shows which grades a request would change. It makes the request in a copy of the class, and grades that copy, so the
 //! answer comes from the same code as the grades.
 
-use labkit_grader::{Overview, Status};
+use labkit_gradebook::{Overview, Status};
 use labkit_text::Text;
 use warp::http::StatusCode;
 

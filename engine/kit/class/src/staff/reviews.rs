@@ -1,6 +1,7 @@
 //! The list "To review", and the decisions that take an entry off it.
 
-use labkit_grader::{Acceptance, Concern, Decisions, Remedy};
+use labkit_gradebook::{Concern, Decisions, Remedy};
+use labkit_grader::Acceptance;
 use labkit_text::text;
 
 use super::Staff;

@@ -1,8 +1,8 @@
 //! What a student sees of the gradebook: the deadlines, and the grades that the instructor has released.
 
 use jiff::Timestamp;
+use labkit_gradebook::{Feedback, Overview, Row};
 use labkit_grader::class_folder::Member;
-use labkit_grader::{Feedback, Overview, Row};
 use labkit_text::Language;
 
 use crate::protocol::{Cell, OwnGrade, OwnGrades};

@@ -16,7 +16,9 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use jiff::Zoned;
 use labkit_course::variants::student_seed;
+use labkit_gradebook::{Rules, TeamTimes};
 use labkit_reports::report::{GradedSubmission, Platform, Question, Source};
 use labkit_submissions::names::student_of_file;
 use labkit_submissions::printable::readable;
@@ -26,7 +28,6 @@ use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::download::{Download, Upload};
-use crate::rules::Rules;
 use crate::terms::Terms;
 use crate::variants::Assignment;
 use owner::{Evidence, Owner};
@@ -129,6 +130,21 @@ pub(crate) fn add_class_ids(submissions: &mut [StudentSubmission], ids: impl Ite
     let all: Arc<BTreeSet<String>> = Arc::new(known.chain(ids).collect());
     for submitted in submissions {
         submitted.class_ids = all.clone();
+    }
+}
+
+/// Copies the policy's times and penalty into the terms of the work from the folder of a class.
+pub(crate) fn set_times(submissions: &mut [StudentSubmission], rules: &Rules, lab: &str) {
+    let members = submissions
+        .iter()
+        .filter_map(|submitted| Some((submitted.team()?, rules.times(lab, &submitted.student))));
+    let team_times = TeamTimes::new(members);
+    for submitted in submissions.iter_mut().filter(|submitted| submitted.is_of_class()) {
+        let times = team_times.with_partners(rules.times(lab, &submitted.student), submitted.team());
+        submitted.terms.extension = times.extension;
+        submitted.terms.submitted = times.submitted;
+        submitted.terms.due = rules.of(lab).due.as_ref().map(Zoned::timestamp);
+        submitted.terms.late = rules.of(lab).late.unwrap_or(rules.late);
     }
 }
 

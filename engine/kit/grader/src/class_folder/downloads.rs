@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use labkit_gradebook::{ClassTerms, KnownLab};
 use labkit_reports::report::{Platform, Source};
 use labkit_submissions::roster::{Enrollment, Roster, Student};
 use labkit_text::{Text, text};
@@ -15,8 +16,6 @@ use super::{
 use crate::class_work;
 use crate::course_downloads::CourseDownloads;
 use crate::download::{Download, Upload};
-use crate::gradebook::ClassTerms;
-use crate::rules::KnownLab;
 
 /// The part of `class.json` that grading needs.
 #[derive(Default, Deserialize)]

@@ -1,33 +1,20 @@
-//! Finds the questions that keep a grade from being certain, and stores the instructor's decisions. The list of all doubts is
-//! [`Doubt`].
+//! Finds the questions that keep a grade from being certain. The list of all doubts is
+//! [`labkit_reports::report::Doubt`].
 //!
 //! - [`of_replay`]: those that take another replay, in a worker. [`of_work`]: those that one report shows.
 //! - [`of_class`]: those that depend on the class, and the decisions about all. [`rivals`]: submissions of unknown order.
-//! - [`decisions`]: the file of the decisions. The gradebook asks about times and deadlines itself.
+//!
+//! The gradebook asks about times and deadlines itself.
 //!
 //! Invariant: a student's stored report has no decision, so deciding replays nothing.
 
-mod decisions;
 pub(crate) mod of_class;
 pub(crate) mod of_replay;
 pub(crate) mod of_work;
 pub(crate) mod rivals;
 
-use labkit_reports::report::{CheckReport, Doubt, Gains, GradedSubmission, Report};
-use labkit_submissions::roster::Roster;
+use labkit_reports::report::{CheckReport, Gains, Report};
 use labkit_text::Text;
-
-pub use decisions::{DECISIONS, Decision, Decisions};
-
-/// Returns the id of a question about a piece of work. The members of a team share it.
-pub(crate) fn question_id(lab: &str, doubt: Doubt, graded: &GradedSubmission, roster: &Roster) -> String {
-    let team = graded.source.as_ref().and_then(|source| source.group.as_ref());
-    // The instructor can correct the ID of a class's member. A separate file is also graded without the class.
-    let member_key =
-        if of_work::is_of_class(graded) { roster.member_keys.get(&graded.student) } else { None };
-    let author = team.or(member_key).unwrap_or(&graded.student);
-    doubt.question_id(lab, &[author, &graded.work_digest])
-}
 
 /// Returns what each check gains if it has the points that `points_of` returns.
 fn gains<'a>(

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_gradebook::{Decisions, question_id};
 use labkit_reports::report::{ClassReport, Doubt, GradedSubmission, Question, Work};
 use labkit_submissions::roster::Roster;
 use labkit_text::Text;
 
 use super::of_work::all_or_nothing;
-use super::{Decisions, question_id};
 
 /// Takes grades as their reports store them. Returns the students whose reports may now have to say something else.
 pub(crate) fn settle(

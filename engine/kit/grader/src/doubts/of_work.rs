@@ -33,12 +33,6 @@ pub(super) fn all_or_nothing(graded: &GradedSubmission) -> Vec<Reading> {
     ]
 }
 
-/// Whether the work that counts is on a class server, which knows the times of its exams itself.
-pub(super) fn is_of_class(graded: &GradedSubmission) -> bool {
-    graded.source.as_ref().is_some_and(Source::is_of_class)
-        && graded.choice.as_ref().is_none_or(|choice| choice.version.is_some())
-}
-
 fn later_attempt(graded: &GradedSubmission) -> Option<Question> {
     let attempt = graded.work.as_ref()?.exam?.attempt;
     (attempt > 1 && !is_of_class(graded))

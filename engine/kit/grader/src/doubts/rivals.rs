@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use labkit_gradebook::Decisions;
 use labkit_reports::report::{Doubt, Gains, Question, Reading, WrittenAnswer};
 use labkit_text::Text;
 
-use super::Decisions;
 use crate::class::{Rivals, StudentSubmission};
 use crate::grade_result::GradeResult;
 

@@ -2,6 +2,7 @@
 
 use std::convert::Infallible;
 
+use labkit_gradebook::Rules;
 use labkit_reports::report::{Outcome, Report, Source, UnconfirmedClaim};
 use labkit_submissions::roster::Roster;
 use labkit_text::Language;
@@ -12,7 +13,6 @@ use super::*;
 use crate::class::Class;
 use crate::download::{Download, Upload};
 use crate::grade_result::{GradeResult, Replay};
-use crate::rules::Rules;
 
 /// The cause of a version, its claim, and the points of its replay. Without points, the replay exceeds a limit.
 type Saved = (Cause, u32, Option<u32>);

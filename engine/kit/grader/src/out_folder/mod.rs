@@ -12,8 +12,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_files::Conflict;
-
-use crate::output::shared_folder;
+use labkit_gradebook::output::shared_folder;
 
 pub(crate) use names::{names_of_gradebook, names_of_lab};
 pub use removal::remove_results;

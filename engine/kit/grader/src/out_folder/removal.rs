@@ -4,13 +4,13 @@ use std::path::Path;
 use std::{fs, io};
 
 use labkit_files::{Access, KeptFile, set_aside};
+use labkit_gradebook::output::{Output, shared_folder};
+use labkit_gradebook::stored::entries;
+use labkit_gradebook::{AnswerSheet, OVERVIEW, StoredGradebook};
 use labkit_text::Text;
 
 use super::unlisted::{COPIES, convert_all, is_folder_of_lab};
-use crate::gradebook::{AnswerSheet, OVERVIEW, StoredGradebook};
-use crate::output::{Output, shared_folder};
 use crate::results::HIDDEN_RESULTS;
-use crate::stored::entries;
 
 /// Removes what labkit wrote into `out`, the gradebook of `class`. Describes the edited files that it has set aside.
 pub fn remove_results(class: &Path, out: &Path) -> io::Result<Vec<Text>> {

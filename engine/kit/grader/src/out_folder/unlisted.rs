@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use labkit_files::Access;
+use labkit_gradebook::StoredGradebook;
+use labkit_gradebook::output::{Output, shared_folder};
+use labkit_gradebook::result_paths::folder_name;
+use labkit_gradebook::stored::entries;
 
 use super::names::{names_of_gradebook, names_of_lab};
-use crate::gradebook::StoredGradebook;
-use crate::output::{Output, shared_folder};
-use crate::result_paths::folder_name;
 use crate::results::lab_of_results;
-use crate::stored::entries;
 
 /// The folder for the copies. If it exists, the next one gets a number.
 pub(super) const COPIES: &str = ".before-upgrade";

@@ -1,10 +1,10 @@
 //! Prints the submissions that may be copies, with the evidence.
 
+use labkit_gradebook::Gradebook;
 use labkit_screen::{Screen, Style};
 use labkit_text::text;
 
 use super::list_ids;
-use crate::gradebook::Gradebook;
 
 /// Maximum number of students that are listed for a finding, and the maximum width of an id.
 const STUDENTS_MAX: usize = 20;

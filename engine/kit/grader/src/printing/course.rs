@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
+use labkit_gradebook::{Change, Grade, Gradebook, Review, Status, Ungraded, WrittenFiles};
 use labkit_screen::layout::truncate;
 use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 
 use super::class::{OutputFolder, print_class};
 use super::{Format, copies, list_ids};
-use crate::gradebook::{Change, Grade, Gradebook, Review, Status, Ungraded, WrittenFiles};
 use crate::run::{CourseRun, Run};
 
 /// Maximum width of an id or a name in a table.

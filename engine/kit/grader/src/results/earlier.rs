@@ -7,16 +7,15 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use labkit_course::variants::student_seed;
+use labkit_gradebook::result_paths::folder_name;
+use labkit_gradebook::stored::{read_if_valid, read_json};
+use labkit_gradebook::{GradedLab, Rules};
 use labkit_reports::report::{ClassReport, Doubt, GradedSubmission, Outcome, Source};
 use labkit_submissions::roster::{Roster, Student};
 use labkit_text::text;
 
 use super::{MadeWith, Results, StoredReport, upgrade};
 use crate::class::{Form, StudentSubmission};
-use crate::gradebook::GradedLab;
-use crate::result_paths::folder_name;
-use crate::rules::Rules;
-use crate::stored::{read_if_valid, read_json};
 use crate::terms::Terms;
 
 /// The file that says which member of a class had each ID in the last run.

@@ -7,10 +7,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_files::{Access, create};
+use labkit_gradebook::result_paths::folder_name;
+use labkit_gradebook::stored::read_if_valid;
 use serde::Deserialize;
-
-use crate::result_paths::folder_name;
-use crate::stored::read_if_valid;
 
 /// File with the name of the lab that uses the folder. It exists until grading ends.
 const CLAIM: &str = ".labkit-lab";

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::Submission;
 use labkit_course::variants::student_seed;
+use labkit_gradebook::result_paths::{file_name, folder_name};
+use labkit_gradebook::stored::read_if_valid;
 use labkit_screen::Failure;
 use labkit_submissions::names::student_of_file;
 use labkit_submissions::printable::readable;
 use labkit_text::text;
 
 use super::{SUBMISSIONS, StoredReport};
-use crate::result_paths::{file_name, folder_name};
-use crate::stored::read_if_valid;
 
 /// The path of a student's submission, with what is known about the student.
 #[derive(Debug)]

@@ -18,9 +18,16 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use earlier::NameInDownload;
 use labkit_course::LabFolder;
 use labkit_course::variants::starting_seed;
 use labkit_files::FileChange;
+use labkit_gradebook::output::Output;
+use labkit_gradebook::result_paths::{
+    DECISIONS_IN_RESULTS, PICTURES, TEAMS_IN_RESULTS, file_name, picture_path,
+};
+use labkit_gradebook::stored::read_if_valid;
+use labkit_gradebook::{Decisions, Rules};
 use labkit_reports::report::{ClassReport, GradedSubmission, Report, Source, Visibility};
 use labkit_sim::seed::fnv1a;
 use labkit_submissions::kept::Kept;
@@ -30,23 +37,16 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::acceptance;
-use crate::class::{StudentSubmission, add_class_ids};
+use crate::class::{StudentSubmission, add_class_ids, set_times};
 use crate::content::{self, LargeFiles};
-use crate::doubts::Decisions;
-use crate::output::Output;
-use crate::result_paths::{DECISIONS_IN_RESULTS, TEAMS_IN_RESULTS, file_name};
-use crate::rules::Rules;
-use crate::stored::read_if_valid;
 use crate::terms::Terms;
 use crate::variants::Claim;
-use earlier::NameInDownload;
 
 pub(crate) use lab_folder::{ResultsFolder, lab_of_results};
 pub use located::LocatedSubmission;
 pub use upgrade::stamped_files;
 
 /// The folder with the packed picture of each run, beside `reports/`. No lab can have this name.
-const PICTURES: &str = ".pictures";
 /// The folder with a copy of each submission.
 const SUBMISSIONS: &str = ".submissions";
 
@@ -220,7 +220,7 @@ impl Results {
     /// Gives each submission the times of the policy, the accepted version and the separate file that apply to it.
     fn set_terms(&self, submissions: &mut [StudentSubmission], rules: &Rules) -> io::Result<()> {
         let lab = &self.made_with.lab;
-        rules.set_times(lab, submissions);
+        set_times(submissions, rules, lab);
         for submitted in submissions {
             if !submitted.is_of_class() {
                 let file = acceptance::path_in_results(self.folder(), &submitted.student);
@@ -456,13 +456,4 @@ fn submission_time(source: Option<&Source>) -> Option<&str> {
 
 pub(crate) fn zip_digest(zip: &[u8]) -> String {
     format!("{:016x}", fnv1a(zip))
-}
-
-/// Reads the picture of a student's run from the folder of a lab. A report is complete without it.
-pub(crate) fn read_picture(folder: &Path, student: &str) -> Option<String> {
-    fs::read_to_string(picture_path(folder, student)).ok()
-}
-
-fn picture_path(folder: &Path, student: &str) -> PathBuf {
-    folder.join(PICTURES).join(format!("{}.b64", file_name(student)))
 }

@@ -4,14 +4,14 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use labkit_gradebook::StoredGradebook;
+use labkit_gradebook::stored::entries;
 use labkit_reports::report::{EarlierPoints, GradedSubmission, Outcome};
 use labkit_text::text;
 use serde_json::Value;
 
 use super::{Results, StoredReport};
 use crate::class::StudentSubmission;
-use crate::gradebook::StoredGradebook;
-use crate::stored::entries;
 
 /// The folder for grades that a submission without a grade has replaced, beside `reports/`.
 pub(super) const REPLACED: &str = ".replaced";

@@ -4,15 +4,15 @@
 use std::path::PathBuf;
 use std::{fs, io};
 
+use labkit_gradebook::Rules;
+use labkit_gradebook::result_paths::file_name;
+use labkit_gradebook::stored::{read_if_valid, read_json};
 use labkit_reports::report::{Doubt, Outcome, Source};
 use labkit_sim::seed::fnv1a;
 
 use super::{Results, zip_digest};
 use crate::acceptance;
 use crate::class::{SeparateUpload, StudentSubmission};
-use crate::result_paths::file_name;
-use crate::rules::Rules;
-use crate::stored::{read_if_valid, read_json};
 use crate::terms::Terms;
 
 /// The folder beside `reports/`.

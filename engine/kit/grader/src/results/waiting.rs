@@ -4,12 +4,12 @@
 use std::io;
 use std::path::PathBuf;
 
+use labkit_gradebook::result_paths::file_name;
+use labkit_gradebook::stored::read_if_valid;
 use labkit_reports::report::{GradedSubmission, Outcome};
 
 use super::{Results, StoredReport};
 use crate::class::StudentSubmission;
-use crate::result_paths::file_name;
-use crate::stored::read_if_valid;
 
 /// The folder beside `reports/`.
 pub(super) const WAITING: &str = ".waiting";

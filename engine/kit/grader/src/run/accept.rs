@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
+use labkit_gradebook::GradedLab;
+
 use super::error::RunError;
 use super::host::Host;
 use super::inputs::Inputs;
 use super::options::RunOptions;
 use crate::acceptance::Acceptance;
-use crate::gradebook::GradedLab;
 
 /// Stores the decisions on the command line, unless one of them is invalid.
 pub(super) fn store(host: &dyn Host, options: &RunOptions, inputs: &Inputs) -> Result<(), RunError> {

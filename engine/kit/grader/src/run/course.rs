@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use labkit_gradebook::output::tidy_list;
+use labkit_gradebook::{Change, Destination, Gradebook, GradedLab, Status, WrittenFiles};
 use labkit_reports::report::{ClassReport, Outcome};
 use labkit_screen::Exit;
 use labkit_text::{Text, text};
@@ -13,8 +15,6 @@ use super::edited::saved_too_late;
 use super::error::RunError;
 use super::inputs::Inputs;
 use super::lab::{LabRun, LabRuns, Run};
-use crate::gradebook::{Change, Destination, Gradebook, GradedLab, Status, WrittenFiles};
-use crate::output::tidy_list;
 
 /// The results of a whole run.
 pub struct CourseRun {

@@ -1,13 +1,12 @@
 //! `--decide`: the instructor's answers to the questions that the previous run has listed.
 
+use labkit_gradebook::{Context, Decision, Decisions, GradedLab};
 use labkit_reports::report::{Question, Reading};
 use labkit_text::{Text, text};
 
 use super::error::RunError;
 use super::host::Host;
 use super::options::RunOptions;
-use crate::doubts::{Decision, Decisions};
-use crate::gradebook::{Context, GradedLab};
 
 /// A question of the previous run.
 struct Listed {

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use labkit_files::EditableFile;
+use labkit_gradebook::{AnswerSheet, SheetFile};
 use labkit_text::{Text, text};
 
 use super::error::RunError;
@@ -11,7 +12,6 @@ use super::inputs::Inputs;
 use super::of_class;
 use super::options::RunOptions;
 use crate::class_folder::{POLICY, describe_problems, is_class_folder, roster_files, shown_path};
-use crate::gradebook::{AnswerSheet, SheetFile};
 
 impl SheetFile {
     /// Reads the sheet in the output folder, which may have none.

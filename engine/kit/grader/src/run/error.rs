@@ -4,6 +4,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use labkit_files::{Conflict, FolderError};
+use labkit_gradebook::StoredGradebook;
 use labkit_handout::HandoutError;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::shell_words::shell_quoted;
@@ -11,7 +12,6 @@ use labkit_screen::{Failure, cannot_read, cannot_write};
 use labkit_text::{Text, text};
 
 use crate::download::ClassError;
-use crate::gradebook::StoredGradebook;
 use crate::pool::StartError;
 use crate::sandbox::SandboxError;
 

@@ -4,12 +4,12 @@ use std::io;
 use std::path::Path;
 
 use labkit_files::Conflict;
+use labkit_gradebook::names_of_imports;
+use labkit_gradebook::result_paths::file_name;
 
 use super::error::RunError;
 use super::lab::Run;
-use crate::gradebook::names_of_imports;
 use crate::out_folder::{convert_all, foreign_files, names_of_gradebook, names_of_lab};
-use crate::result_paths::file_name;
 use crate::results::ResultsFolder;
 
 impl Run<'_> {

@@ -9,6 +9,8 @@ use std::path::{Path, PathBuf};
 use jiff::{Timestamp, Zoned};
 use labkit_course::{LabFolder, LoadedCourse, MemoryFiles, PolicyFile};
 use labkit_files::{Access, EditableFile};
+use labkit_gradebook::output::Output;
+use labkit_gradebook::{ClassTerms, Context, KnownLab, Rules, SheetFile, StoredGradebook};
 use labkit_handout::require_checks;
 use labkit_submissions::printable::readable;
 use labkit_submissions::roster::Roster;
@@ -27,9 +29,6 @@ use crate::class_folder::{GOOD_POLICY, check_settings, is_class_folder};
 use crate::course_downloads::CourseDownloads;
 use crate::doubts::rivals::follow_decision;
 use crate::download::Download;
-use crate::gradebook::{ClassTerms, Context, SheetFile, StoredGradebook};
-use crate::output::Output;
-use crate::rules::{KnownLab, Rules};
 
 /// Everything that a run has read before it grades.
 pub struct Inputs {

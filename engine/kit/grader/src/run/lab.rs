@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::io;
 
 use labkit_course::LabFolder;
+use labkit_gradebook::{GradedLab, LabVersion, Marks, StoredGradebook};
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome};
 use labkit_sim::seed::fnv1a;
 use labkit_text::{Language, Text, text};
@@ -15,7 +16,6 @@ use super::options::RunOptions;
 use super::{accept, clusters, decide, workers};
 use crate::class::StudentSubmission;
 use crate::doubts;
-use crate::gradebook::{GradedLab, LabVersion, Marks, StoredGradebook};
 use crate::grading::{Grading, Outdated};
 use crate::results::{Results, ResultsOptions};
 

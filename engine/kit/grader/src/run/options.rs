@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use labkit_course::LabFolder;
+use labkit_gradebook::RepeatCommand;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_real_cluster::{BUILD_SECONDS, ClusterOptions, obstacles_to_grading};
 use labkit_reports::report::Visibility;
@@ -12,7 +13,6 @@ use labkit_text::Language;
 use super::error::RunError;
 use crate::class_folder::{SETTINGS, is_class_folder};
 use crate::download::{ClassError, Download};
-use crate::gradebook::RepeatCommand;
 use crate::limits::Limits;
 use crate::results::stamped_files;
 

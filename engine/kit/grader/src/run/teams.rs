@@ -6,14 +6,14 @@ use std::{fs, io};
 
 use jiff::{Timestamp, Zoned};
 use labkit_files::{Access, replace};
+use labkit_gradebook::Rules;
+use labkit_gradebook::result_paths::{TEAMS_IN_RESULTS, file_name};
+use labkit_gradebook::stored::read_json;
 use labkit_submissions::roster::{Roster, Student};
 use serde::{Deserialize, Serialize};
 
 use super::options::RunOptions;
 use crate::class_folder::{TEAMS, is_class_folder};
-use crate::result_paths::{TEAMS_IN_RESULTS, file_name};
-use crate::rules::Rules;
-use crate::stored::read_json;
 
 /// The teams of one lab.
 pub(super) struct LabTeams {

@@ -3,13 +3,13 @@
 use std::sync::OnceLock;
 
 use labkit_course::{LabFolder, Submission};
+use labkit_gradebook::html::player;
 use labkit_replay::{GradeOptions, Grading, Keep, grade, refused_manifests, summarize_work};
 use labkit_reports::report::Report;
 use labkit_text::text;
 
 use crate::doubts::of_replay::Replayed;
 use crate::grade_result::Replay;
-use crate::html::player;
 use crate::limits::{self, Limits};
 use crate::protocol::GradeRequest;
 use crate::solution::SolutionObjects;

@@ -111,7 +111,7 @@ fn a_submission_that_could_not_be_graded_is_no_zero() {
 fn only_the_import_files_of_an_earlier_run_are_removed() {
     let out = tempfile::tempdir().unwrap();
     let folder = out.path();
-    let output = &crate::Output::new(labkit_files::Access::Private);
+    let output = &crate::output::Output::new(labkit_files::Access::Private);
     let files =
         ["canvas.csv", "moodle-web.csv", "canvas-backup.csv"].map(|name| folder.join("import").join(name));
     output.write(folder, vec![(files[0].clone(), Some("labkit's".into()))]).unwrap();

@@ -14,16 +14,15 @@ use labkit_submissions::time::WrittenTime;
 use labkit_text::{Text, text};
 
 use super::{Grade, SeenInTime};
-use crate::class::StudentSubmission;
 use crate::penalty::{days_late, deadline, penalty_percent, rounded};
 use crate::rules::{Exception, LabRules, Rules, Times};
 
 /// The times of the overrides in one lab, by team.
-struct TeamTimes(BTreeMap<String, Times>);
+pub struct TeamTimes(BTreeMap<String, Times>);
 
 impl TeamTimes {
     /// Takes the team and the times of each member.
-    fn new<'a>(members: impl Iterator<Item = (&'a str, Times)>) -> TeamTimes {
+    pub fn new<'a>(members: impl Iterator<Item = (&'a str, Times)>) -> TeamTimes {
         let mut teams = TeamTimes(BTreeMap::new());
         for (team, times) in members {
             teams.0.insert(team.to_owned(), teams.with_partners(times, Some(team)));
@@ -32,7 +31,7 @@ impl TeamTimes {
     }
 
     /// Adds the times of a student's partners.
-    fn with_partners(&self, times: Times, team: Option<&str>) -> Times {
+    pub fn with_partners(&self, times: Times, team: Option<&str>) -> Times {
         let Some(shared) = team.and_then(|team| self.0.get(team)) else { return times };
         Times {
             extension: deadline([times.extension, shared.extension]),
@@ -42,21 +41,6 @@ impl TeamTimes {
 }
 
 impl Rules {
-    /// Copies the policy's times and penalty into the terms of the work from the folder of a class.
-    pub(crate) fn set_times(&self, lab: &str, submissions: &mut [StudentSubmission]) {
-        let members = submissions
-            .iter()
-            .filter_map(|submitted| Some((submitted.team()?, self.times(lab, &submitted.student))));
-        let team_times = TeamTimes::new(members);
-        for submitted in submissions.iter_mut().filter(|submitted| submitted.is_of_class()) {
-            let times = team_times.with_partners(self.times(lab, &submitted.student), submitted.team());
-            submitted.terms.extension = times.extension;
-            submitted.terms.submitted = times.submitted;
-            submitted.terms.due = self.of(lab).due.as_ref().map(Zoned::timestamp);
-            submitted.terms.late = self.of(lab).late.unwrap_or(self.late);
-        }
-    }
-
     /// Returns the share of its points that a student's file keeps after the late penalty. `decision` is the one about its time.
     pub(crate) fn share_of_upload(
         &self,

@@ -42,21 +42,22 @@ use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::doubts::Decisions;
+use crate::decisions::Decisions;
 use crate::penalty::rounded;
 
 pub use changes::{Change, Marks};
 pub use class_terms::ClassTerms;
+pub use deadlines::TeamTimes;
 pub use feedback::Feedback;
-pub(crate) use files::{Destination, names_of_imports};
+pub use files::{Destination, names_of_imports};
 pub use files::{StoredGradebook, WrittenFiles};
 pub use lowered::LoweredGrade;
-pub(crate) use overview::OVERVIEW;
+pub use overview::OVERVIEW;
 pub use overview::{Answer, Overview};
 pub use pending::Ungraded;
 pub use review::{Concern, Remedy, Review};
 pub use versions::RepeatCommand;
-pub(crate) use written::SheetFile;
+pub use written::SheetFile;
 pub use written::{AnswerSheet, MARKS, Marking, WrittenMark};
 
 /// The grades of all students for all labs. `labkit grade` builds one in every run, even for a single lab.

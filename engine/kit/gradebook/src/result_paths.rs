@@ -8,6 +8,9 @@ use labkit_sim::seed::fnv1a;
 pub(crate) const DECISIONS_IN_RESULTS: &str = ".decisions.json";
 pub(crate) const TEAMS_IN_RESULTS: &str = ".teams";
 
+/// The pictures of the runs, in the folder of a lab.
+pub const PICTURES: &str = ".pictures";
+
 /// Maximum length of a file name that is derived from a student's name, in bytes.
 const NAME_MAX: usize = 120;
 
@@ -19,6 +22,11 @@ pub(crate) fn folder_name(lab: &str) -> &str {
 /// Returns the path of a student's JSON report in the folder of a gradebook.
 pub(crate) fn report_in_course(out: &Path, lab: &str, student: &str) -> PathBuf {
     out.join(folder_name(lab)).join("reports").join(format!("{}.json", file_name(student)))
+}
+
+/// Returns the path of the picture of a student's run in the folder of a lab.
+pub fn picture_path(folder: &Path, student: &str) -> PathBuf {
+    folder.join(PICTURES).join(format!("{}.b64", file_name(student)))
 }
 
 /// Derives a file name from a student's name. Letters and digits of any script, `-`, `_`, `.` and blanks stay, and

@@ -8,7 +8,8 @@ use std::path::Path;
 use std::{fs, io};
 
 use labkit_files::{Access, replace};
-use labkit_reports::report::{Doubt, Question};
+use labkit_reports::report::{Doubt, GradedSubmission, Question, Source};
+use labkit_submissions::roster::Roster;
 use labkit_text::Text;
 
 use crate::result_paths::DECISIONS_IN_RESULTS;
@@ -105,6 +106,21 @@ impl Decisions {
         let _lock = lock(class, "decisions")?;
         add_to(&class.join(DECISIONS), chosen.into_iter().collect())
     }
+}
+
+/// Returns the id of a question about a piece of work. The members of a team share it.
+pub(crate) fn question_id(lab: &str, doubt: Doubt, graded: &GradedSubmission, roster: &Roster) -> String {
+    let team = graded.source.as_ref().and_then(|source| source.group.as_ref());
+    // The instructor can correct the ID of a class's member. A separate file is also graded without the class.
+    let member_key = if is_of_class(graded) { roster.member_keys.get(&graded.student) } else { None };
+    let author = team.or(member_key).unwrap_or(&graded.student);
+    doubt.question_id(lab, &[author, &graded.work_digest])
+}
+
+/// Whether the work that counts is on a class server, which knows the times of its exams itself.
+pub fn is_of_class(graded: &GradedSubmission) -> bool {
+    graded.source.as_ref().is_some_and(Source::is_of_class)
+        && graded.choice.as_ref().is_none_or(|choice| choice.version.is_some())
 }
 
 fn add_to(file: &Path, new: Chosen) -> io::Result<()> {

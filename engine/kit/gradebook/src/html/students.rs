@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::{NO_NUMBER, Page, decimal, percent};
 use crate::gradebook::{Grade, GradedLab, Row, Status};
-use crate::results::read_picture;
+use crate::result_paths::picture_path;
 
 /// Total size of the steps, the pictures and the explanations of failed checks in a report, in bytes. It is
 /// divided equally among the submissions.
@@ -207,7 +207,10 @@ impl Page<'_> {
             Some(work) => self.steps(&work.steps, &mut budget),
             None => Vec::new(),
         };
-        let picture = replayed.and_then(|replayed| read_picture(lab.folder.as_ref()?, &replayed.student));
+        // A report is complete without its picture.
+        let picture = replayed.and_then(|replayed| {
+            std::fs::read_to_string(picture_path(lab.folder.as_ref()?, &replayed.student)).ok()
+        });
         let is_picture_omitted = match &picture {
             Some(picture) => !budget.try_spend(&[picture]),
             None => false,

@@ -12,7 +12,7 @@ use super::deadlines::{Deadlines, TimeQuestion};
 use super::files::PreviousGrade;
 use super::platform::PlatformColumn;
 use super::{Context, Grade, Gradebook, GradedLab, Row, Status};
-use crate::doubts::question_id;
+use crate::decisions::question_id;
 use crate::penalty::rounded;
 use crate::rules::{Exception, Rules};
 

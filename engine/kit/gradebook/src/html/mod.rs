@@ -9,7 +9,7 @@
 //! size, whatever the number of submissions.
 
 mod groups;
-pub(crate) mod player;
+pub mod player;
 mod statistics;
 mod students;
 #[cfg(test)]
