@@ -34,10 +34,16 @@ function journalWith(steps) {
   return JSON.stringify({ kept, snapshot });
 }
 
-/** Lets the server turn journals into records, and returns the line of each step. @param {Student} author @param {number} steps */
+/**
+ * Lets the server convert journals in the folder of a student, and returns the line of each step.
+ * @param {Student} author @param {number} steps
+ */
 async function recordSteps(author, steps) {
+  const file = `${folder}/class/work/${author.token.slice(0, 16)}/kill-the-leader.labkit.json`;
   for (let step = 1; step <= steps; step++) {
-    await send(author, "PUT", "work/kill-the-leader", journalWith(step));
+    const receipt = JSON.stringify({ received: new Date() });
+    writeFileSync(file, `{"class":${receipt},\n${journalWith(step).slice(1)}`);
+    await send(author, "POST", "records/kill-the-leader");
     await sleep(REQUEST_MS);
   }
   const lines = await fetchEntries(author);

@@ -150,10 +150,8 @@ export type Pulse = {
   now: string;
   hand: boolean;
   announcements: Array<Announcement>;
-  /** The revision of each lab's records. A server of release 0.1.0 has no records. */
-  records: Record<string, string> | null;
-  /** The revision of each lab's latest journal, for clients of release 0.1.0. */
-  work: Record<string, string>;
+  /** The revision of each lab's records. */
+  records: Record<string, string>;
   exams: Array<Exam>;
   class: string;
   student: WhoAmI;
@@ -198,9 +196,6 @@ export type Acknowledgement = {
   /** Whether the lab is an exam, and its latest entry arrived after the end. */
   isLate: boolean;
 };
-
-/** The reply to `PUT work/LAB`, whose body is a journal of release 0.1.0. */
-export type JournalStored = { revision: string; isLate: boolean };
 
 /** The reply to `GET grades`. `GET feedback/LAB` explains each grade. */
 export type OwnGrades = {

@@ -35,6 +35,14 @@ impl Refusal {
         Refusal::new(StatusCode::FORBIDDEN, text!("This link does not allow that."))
     }
 
+    /// The status is not one after which a client gives up, so the work is sent after the upgrade.
+    pub fn earlier_release() -> Refusal {
+        let message = text!(
+            "This page or labkit is too old for the class server. Reload the page, or upgrade labkit. Your work stays on this computer."
+        );
+        Refusal::new(StatusCode::GONE, message)
+    }
+
     pub fn not_open() -> Refusal {
         Refusal::new(StatusCode::FORBIDDEN, text!("The exam has not opened yet."))
     }

@@ -5,7 +5,7 @@ use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
 use crate::protocol::{
-    Acknowledgement, Identity, JournalStored, OwnGrades, Pulse, PulseRequest, Refused, RosterEffect, Wall,
+    Acknowledgement, Identity, OwnGrades, Pulse, PulseRequest, Refused, RosterEffect, Wall,
     Welcome,
 };
 use crate::staff::calls;
@@ -20,7 +20,7 @@ fn the_types_of_the_page_are_up_to_date() {
     let mut requests = SchemaSettings::default().into_generator();
     requests.subschema_for::<PulseRequest>();
     let mut replies = SchemaSettings::default().for_serialize().into_generator();
-    replies.subschema_for::<(Refused, Identity, Welcome, Pulse, Acknowledgement, JournalStored, OwnGrades, Feedback)>();
+    replies.subschema_for::<(Refused, Identity, Welcome, Pulse, Acknowledgement, OwnGrades, Feedback)>();
     replies.subschema_for::<(Wall, RosterEffect)>();
     let object = |fields: Map<String, Value>| {
         let required: Vec<&String> = fields.keys().collect();

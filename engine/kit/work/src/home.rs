@@ -129,11 +129,6 @@ impl Work {
         HomeView::of(self.file_versions()).files
     }
 
-    /// The files that one computer has written.
-    pub fn files_of(&self, computer: &str) -> HomeFiles {
-        self.view_of(computer).files
-    }
-
     /// Replaces the files that one computer has written. Those of other computers stay.
     pub fn replace_files_of(&mut self, computer: &str, files: &HomeFiles, date: Timestamp) -> Changes {
         self.save_files(&mut self.view_of(computer), computer, files, date)

@@ -8,6 +8,7 @@ mod term;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
+use std::sync::atomic::{AtomicI64, Ordering};
 
 use labkit_test_host::isolated;
 use serde_json::{Value, json};
@@ -41,8 +42,9 @@ fn course(is_exam: bool) -> Home {
     home
 }
 
-/// Returns work with full marks, or a version of it with another answer and no points.
-fn work(answer: Option<&str>) -> String {
+/// Returns a journal with full marks, or a version of it with another answer and no points. Each is later than the last.
+fn journal(answer: Option<&str>) -> Value {
+    static SECOND: AtomicI64 = AtomicI64::new(1);
     let mut journal: Value = serde_json::from_slice(
         &std::fs::read(format!("{SAMPLES}/0.1.0-2718534/browser/secret.labkit.json")).unwrap(),
     )
@@ -53,7 +55,17 @@ fn work(answer: Option<&str>) -> String {
         (snapshot["done"], snapshot["ends"]) = (json!({}), json!([null]));
         snapshot["effort"] = json!({"hints": {}, "tries": {"number": {"count": 1, "wrong": [answer]}}});
     }
-    journal.to_string()
+    journal["kept"]["at"] = json!(jiff::Timestamp::from_second(SECOND.fetch_add(1, Ordering::Relaxed)).unwrap());
+    journal
+}
+
+fn records_of(journal: &str) -> String {
+    labkit_work::Work::parse(journal.as_bytes()).unwrap().work.lines().to_text()
+}
+
+/// Returns the records of a new [`journal`].
+fn work(answer: Option<&str>) -> String {
+    records_of(&journal(answer).to_string())
 }
 
 impl Server {
@@ -112,12 +124,9 @@ impl Server {
         serde_json::from_str(&reply.body).unwrap()
     }
 
-    /// Continues the latest version.
     #[track_caller]
-    fn save(&self, token: &str, journal: &str) -> Value {
-        let base =
-            self.ask(token, "POST pulse", "")["work"]["secret"].as_str().unwrap_or_default().to_owned();
-        self.ask(token, &format!("PUT work/secret?base={base}"), journal)
+    fn save(&self, token: &str, records: &str) -> Value {
+        self.ask(token, "POST records/secret", records)
     }
 }
 
@@ -136,27 +145,19 @@ fn token_of(home: &Home, student: &str) -> String {
 }
 
 #[test]
-fn released_work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
+fn work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
     let home = course(false);
     home.write("late.yaml", "{apiVersion: labkit.dev/v1alpha1, kind: GradingPolicy, late: {percentPerDay: 10, percentMax: 10}, labs: {secret: {due: 2020-01-01T00:00Z}}}");
     let mut server = Server::start(&home, "--roster roster.csv --policy late.yaml");
     let (ara, staff) = (token_of(&home, "1001"), server.token("wall"));
-    let first = server.save(&ara, &work(Some("<i>7")));
-    assert_eq!(
-        server.ask(&ara, "PUT work/secret", &work(Some("<i>7")).replace("\"atMs\":", "\"atMs\":1")),
-        first,
-        "only the times differ"
-    );
+    let first = work(Some("<i>7"));
+    assert_eq!(server.save(&ara, &first), server.save(&ara, &first));
     assert_eq!(server.ask(&staff, "GET staff/wall?lab=secret", "")["wrongAnswers"][0]["answer"], "<i>7");
-    server.ask(&ara, "PUT work/secret", &work(None));
+    server.save(&ara, &work(None));
     server.save(&ara, &work(Some("again")));
-    server.ask(
-        &ara,
-        &format!("PUT work/secret?base={}", first["revision"].as_str().unwrap()),
-        &work(Some("<i>7")),
-    );
-    for damaged in ["", "[1]", &work(None)[..200], &work(None).replace("\"secret\"", "\"note\"")] {
-        assert_eq!(server.send(&ara, "PUT work/secret", damaged).status, 400, "{damaged}");
+    server.save(&ara, &first);
+    for damaged in ["[1]", &work(None).replace("\"secret\"", "\"note\"")] {
+        assert_eq!(server.send(&ara, "POST records/secret", damaged).status, 400, "{damaged}");
     }
     let records = server.send(&ara, "GET records/secret", "").body;
     assert!(!server.kill().contains(&ara));
@@ -173,11 +174,10 @@ fn released_work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
     limited.current_dir(home.path()).env("HOME", home.path());
     let mut server = Server::of(limited);
     let bomi = token_of(&home, "1002");
-    assert_eq!(server.send(&bomi, "PUT work/secret", &work(None)).status, 507);
     assert_eq!(server.send(&bomi, "POST records/secret", &records).status, 507);
     assert_eq!(server.send(&ara, "GET records/secret", "").body, records);
-    let latest: Value = serde_json::from_str(&work(Some("again"))).unwrap();
-    assert_eq!(server.ask(&ara, "GET work/secret", "")["snapshot"], latest["snapshot"]);
+    let latest = server.ask(&staff, &format!("GET staff/work/{}/secret", &ara[..16]), "");
+    assert_eq!(latest["snapshot"], journal(Some("again"))["snapshot"]);
     let wall = server.ask(&staff, "GET staff/wall?lab=secret", "");
     assert_eq!(
         (&wall["students"][0]["work"]["points"], &wall["students"][1]["work"]),
@@ -205,7 +205,7 @@ fn an_exam_opens_only_in_its_time_and_only_for_a_valid_link() {
     let (key, schedule) = (&ara[..16], |opens: &str, closes: &str| {
         json!({"lab": "secret", "opens": opens, "closes": closes}).to_string()
     });
-    assert_eq!(server.send(&format!("{key}{}", &bomi[16..]), "GET work/secret", "").status, 401);
+    assert_eq!(server.send(&format!("{key}{}", &bomi[16..]), "GET records/secret", "").status, 401);
 
     let head = server.send(&ara, "POST pulse", "").head;
     let cookie = head.lines().find_map(|line| line.strip_prefix("set-")).unwrap();
@@ -224,7 +224,6 @@ fn an_exam_opens_only_in_its_time_and_only_for_a_valid_link() {
     for path in paths {
         assert!(page(path).status >= 400, "{path}");
     }
-    assert_eq!(server.send(&ara, "PUT work/secret", &work(None)).status, 403);
     assert_eq!(server.send(&ara, "POST records/secret", "").status, 403);
 
     server.ask(&staff, "POST staff/exam", &schedule("2020-01-01T00:00:00Z", "2999-01-01T00:00:00Z"));
@@ -236,7 +235,7 @@ fn an_exam_opens_only_in_its_time_and_only_for_a_valid_link() {
         (200, 401)
     );
     assert_eq!(
-        server.send(cookie.split('=').nth(1).unwrap(), "GET work/secret", "").status,
+        server.send(cookie.split('=').nth(1).unwrap(), "GET records/secret", "").status,
         401,
         "the cookie is no token"
     );
@@ -273,10 +272,10 @@ fn an_exam_opens_only_in_its_time_and_only_for_a_valid_link() {
 
     let new = token(&home.run(&["class", "revoke", "class", "1001"]).exits_with(0).out);
     assert_eq!([server.send(&ara, "POST pulse", "").status, page("class/exam/secret/").status], [401, 401]);
-    assert_eq!(server.send(&new, "GET work/secret", "").status, 200);
+    assert_eq!(server.send(&new, "GET records/secret", "").status, 200);
     home.write("roster.csv", "id,name\n1002,Bomi\n");
     home.run(&["class", "forget", "class", "1001"]).exits_with(0);
-    assert_eq!(server.send(&new, "GET work/secret", "").status, 401);
+    assert_eq!(server.send(&new, "GET records/secret", "").status, 401);
     let found = isolated("grep").args(["-rl", "Ara</b>", "class"]).current_dir(home.path()).output().unwrap();
     assert_eq!(String::from_utf8_lossy(&found.stdout), "");
 }
@@ -310,31 +309,34 @@ fn a_workshop_takes_any_name_and_refuses_floods() {
         wall["students"][0]["secondsWithHand"].is_number()
             && server.send(&staff, "GET staff/qr.svg", "").body.starts_with("<svg")
     );
-    assert_eq!(server.send(first, "PUT work/secret", &" ".repeat((4 << 20) + 1)).status, 413);
+    assert_eq!(server.send(first, "POST record", &" ".repeat((4 << 20) + 1)).status, 413);
     assert_eq!(
         server.send(first, "POST records/secret", &" ".repeat(labkit_work::BYTES_MAX + 1)).status,
         413
     );
-    assert!((0..5000).any(|_| server.send(first, "GET work/none", "").status == 429));
+    assert!((0..5000).any(|_| server.send(first, "GET records/none", "").status == 429));
     server.save(second, &work(None));
     home.run(&SERVE.split(' ').collect::<Vec<_>>()).exits_with(2).err_has(&["another server"]);
 }
 
 #[test]
-fn a_folder_of_release_0_1_0_is_served_and_a_stamp_is_no_change_of_the_work() {
+fn a_folder_of_release_0_1_0_is_served_and_clients_of_other_releases_are_told_who_must_upgrade() {
     let home = Home::with_samples("0.1.0-f5be279c/class");
     let links = home.read("class/links.csv");
     let student = token(links.lines().find(|row| row.starts_with("1001,")).unwrap());
     let server = Server::start(&home, "");
     assert!(home.read("class/class.json").contains(labkit_stamp::BUILD));
     let pulse = server.ask(&student, "POST pulse", "");
-    assert_eq!(pulse["work"]["secret"], "6322d719863a39bd", "the revision that a released client has stored");
-    let mut journal = server.ask(&student, "GET work/secret", "");
-    journal["snapshot"]["madeWith"] = json!({"labkit": "99.0.0"});
-    assert_eq!(server.save(&student, &journal.to_string())["revision"], pulse["work"]["secret"]);
+    assert!(pulse["records"]["secret"].is_string(), "{pulse}");
+    assert!(server.send(&student, "GET records/secret", "").body.contains(r#"{"entry":"#));
 
-    journal["snapshot"]["steps"] = "another format".into();
-    let refusal = server.send(&student, "PUT work/secret", &journal.to_string());
+    assert_eq!(pulse["work"], json!({}));
+    let refusal = server.send(&student, "PUT work/secret", &journal(None).to_string());
+    assert_eq!(refusal.status, 410);
+    assert!(refusal.body.contains("upgrade labkit"), "{}", refusal.body);
+
+    let newer = json!({"about": {"madeWith": {"labkit": "99.0.0"}, "lab": "secret"}});
+    let refusal = server.send(&student, "POST records/secret", &newer.to_string());
     assert_eq!(refusal.status, 503);
     assert!(
         refusal.body.contains("upgrade the class server") && refusal.body.contains("99.0.0"),
@@ -376,16 +378,17 @@ fn a_folder_of_release_0_3_0_is_served_with_its_links_and_its_work() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn thorough_many_journals_of_tiny_objects_at_once_stay_within_512_mib() {
+fn thorough_many_saves_of_tiny_objects_at_once_stay_within_512_mib() {
     let home = course(false);
     let server = Server::start(&home, "");
-    let mut journal: Value = serde_json::from_str(&work(None)).unwrap();
+    let mut journal = journal(None);
     journal["snapshot"]["steps"] = json!([{"step": "OBJECTS"}]);
     let journal =
         journal.to_string().replace(r#""OBJECTS""#, &format!("[{}0]", r#"{"a":0},"#.repeat(490_000)));
+    let records = records_of(&journal);
     let join_and_save = || {
         let welcome = server.ask(&server.token("join"), "POST join", r#"{"name": "Participant"}"#);
-        server.send(welcome["token"].as_str().unwrap(), "PUT work/secret", &journal).status
+        server.send(welcome["token"].as_str().unwrap(), "POST records/secret", &records).status
     };
     let statuses: Vec<u16> = std::thread::scope(|scope| {
         let requests: Vec<_> = (0..24).map(|_| scope.spawn(join_and_save)).collect();

@@ -16,8 +16,6 @@ const ROUTES: &[(&str, &str)] = &[
     ("POST leave", STUDENTS),
     ("POST records/note", STUDENTS),
     ("GET records/note", STUDENTS),
-    ("PUT work/note", STUDENTS),
-    ("GET work/note", STUDENTS),
     ("GET grades", STUDENTS),
     ("GET feedback/note", STUDENTS),
     ("GET feedback/secret", ""),

@@ -200,7 +200,7 @@ fn a_class_gives_a_student_only_the_course_and_their_own_work() {
                 "GET /class/grades".to_owned(),
             ];
             for lab in ["open", "midterm", "later"] {
-                lines.extend(["records", "work", "feedback"].map(|what| format!("GET /class/{what}/{lab}")));
+                lines.extend(["records", "feedback"].map(|what| format!("GET /class/{what}/{lab}")));
             }
             lines.iter().flat_map(|line| course.in_bytes(request(&address, line, token))).collect::<Names>()
         };

@@ -2,7 +2,7 @@
 //!
 //! - `students`: pages and terminals. `wall`: the live view of the room. `term`: the other pages of the wall.
 //!
-//! Invariant: released pages and terminals read these replies, so no field is removed or renamed.
+//! Invariant: an instructor upgrades before the students, so the terminals of the previous release can read these replies.
 
 mod students;
 mod term;

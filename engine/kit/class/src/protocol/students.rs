@@ -71,9 +71,10 @@ pub struct Pulse {
     pub now: Timestamp,
     pub hand: bool,
     pub announcements: Vec<Announcement>,
-    /// The revision of each lab's records. A server of release 0.1.0 has no records.
-    pub records: Option<BTreeMap<String, String>>,
-    /// The revision of each lab's latest journal, for clients of release 0.1.0.
+    /// The revision of each lab's records.
+    pub records: BTreeMap<String, String>,
+    /// Always empty. Without it, release 0.1.0 would reject the pulse before it is told to upgrade.
+    #[schemars(skip)]
     pub work: BTreeMap<String, String>,
     pub exams: Vec<Exam>,
     pub class: String,
@@ -176,13 +177,5 @@ pub struct Acknowledgement {
     /// The key of the latest entry. If the sender lacks it, the student has continued on another computer.
     pub latest: Option<String>,
     /// Whether the lab is an exam, and its latest entry arrived after the end.
-    pub is_late: bool,
-}
-
-/// The reply to `PUT work/LAB`, whose body is a journal of release 0.1.0.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct JournalStored {
-    pub revision: String,
     pub is_late: bool,
 }

@@ -4,8 +4,7 @@ use std::fs;
 
 use jiff::Timestamp;
 use labkit_grader::class_folder::Member;
-use warp::Reply;
-use warp::reply::{Response, with_header};
+use warp::reply::Response;
 
 use super::exams::with_pass;
 use super::replies::{json, typed};
@@ -13,7 +12,7 @@ use super::{Request, language, token};
 use crate::body::{Body, parse};
 use crate::protocol::Empty;
 use crate::refusal::Refusal;
-use crate::room::{Caller, ClassLab, Room};
+use crate::room::{Caller, Room};
 use crate::session::Session;
 use crate::staff::{Access, Staff, calls};
 
@@ -66,21 +65,14 @@ fn answer_student(
         ("POST", ["record"]) => {
             typed(Body::reply(room.exchange_record(session, body)?)?, "application/jsonl")
         }
-        ("PUT", ["work", lab]) => {
-            let lab = room.lab(lab)?;
-            let receipt = room.admit_work(session, &lab, received)?;
-            let stored = room.store(session, &lab).receive_journal(body, base, receipt)?;
-            room.grader.grade_soon();
-            json(&stored)
-        }
         ("GET", ["records", lab]) => {
             typed(Body::reply(room.store(session, &*room.lab(lab)?).records()?)?, "application/jsonl")
         }
-        ("GET", ["work", lab]) => latest_journal(room, session, &*room.lab(lab)?)?,
         ("GET", ["grades"]) => json(&room.own_grades(&session.member)),
         ("GET", ["feedback", lab]) => {
             json(&room.own_feedback(&session.member, lab, language(&request.headers))?)
         }
+        (_, ["work", _]) => return Err(Refusal::earlier_release()),
         _ => return Err(Refusal::not_allowed()),
     })
 }
@@ -105,7 +97,9 @@ fn answer_staff(staff: &Staff<'_>, request: &Request, body: &[u8]) -> Result<Res
             if !staff.may_open(&lab) {
                 return Err(Refusal::not_allowed());
             }
-            latest_journal(room, &mut room.session_of(staff.member(key)?).lock(), &lab)?
+            let session = room.session_of(staff.member(key)?);
+            let journal = room.store(&mut session.lock(), &lab).journal()?;
+            typed(Body::reply(journal)?, "application/json")
         }
         ("GET", ["qr.svg"]) => typed(staff.qr_code()?, "image/svg+xml"),
         // The next user of a lecture hall's computer must not be able to read the exams.
@@ -137,11 +131,4 @@ fn answer_with_files(
         }
         _ => return Err(Refusal::not_allowed()),
     })
-}
-
-/// Returns a student's latest work as a journal, the format of release 0.1.0.
-fn latest_journal(room: &Room, session: &mut Session, lab: &ClassLab) -> Result<Response, Refusal> {
-    let (revision, journal) = room.store(session, lab).journal()?;
-    let response = typed(Body::reply(journal)?, "application/json");
-    Ok(with_header(response, "x-revision", revision).into_response())
 }

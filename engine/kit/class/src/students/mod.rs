@@ -93,11 +93,9 @@ impl Room {
         let course = self.course();
         let settings = self.settings();
         let mut records = BTreeMap::new();
-        let mut work = BTreeMap::new();
         for lab in &course.labs {
             if let Some(summary) = self.summary(session, lab) {
                 records.insert(lab.name().to_owned(), summary.revision.to_string());
-                work.insert(lab.name().to_owned(), summary.journal_revision.clone());
             }
         }
         let member = &session.member;
@@ -106,8 +104,8 @@ impl Room {
             now,
             hand: session.hand.is_some(),
             announcements: settings.announcements.clone(),
-            records: Some(records),
-            work,
+            records,
+            work: BTreeMap::new(),
             exams: course.labs.iter().filter_map(|lab| self.exam(lab, member, now)).collect(),
             class: settings.id.clone(),
             student: WhoAmI {

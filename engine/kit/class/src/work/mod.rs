@@ -1,12 +1,11 @@
 //! Stores a student's work in one lab. Each request reads the work from the disk, merges, and writes what is new. Only a
 //! [`Summary`] stays in memory.
 //!
-//! - `records`: the exchange with pages and terminals. `journals`: the same with those of release 0.1.0.
+//! - `records`: the exchange with pages and terminals.
 //! - `summary`: what the pulse and the wall need. `outline`: the parts of a snapshot that it is made from.
 //! - `budget`: how much work can be in memory at once.
 
 mod budget;
-mod journals;
 mod outline;
 mod records;
 mod summary;
@@ -21,7 +20,7 @@ use std::path::{Path, PathBuf};
 use labkit_checks::Task;
 use labkit_grader::class_work::{self, ClassWork};
 use labkit_text::{Text, text};
-use labkit_work::{Changes, Version, Work};
+use labkit_work::{Changes, Journal, Version, Work};
 
 use self::budget::Share;
 use self::summary::Revision;
@@ -79,6 +78,14 @@ impl Store<'_> {
         let mut open = self.open(0)?;
         let changes = open.work.merge(&other.work)?;
         self.commit(&open, &changes)
+    }
+
+    /// Returns the latest version as a journal, from which the staff open a copy of the cluster.
+    pub fn journal(&mut self) -> Result<String, Refusal> {
+        let open = self.open(0)?;
+        let latest = latest_version(&open.work, self.is_exam).ok_or_else(Refusal::not_found)?;
+        let journal: Journal = open.work.journal(latest)?;
+        Ok(journal.to_json())
     }
 
     fn open(&mut self, body_bytes: usize) -> io::Result<OpenWork> {

@@ -5,12 +5,11 @@ use std::fmt;
 
 use jiff::Timestamp;
 use labkit_checks::Task;
-use labkit_grader::class_work::JOURNAL_COMPUTER;
 use labkit_work::{Cause, EntryId, Journal, Receipt, Work, WorkError};
 use ring::digest::{Context, SHA256};
 
 use super::latest_version;
-use super::outline::{Effort, Outline, points_of_checks};
+use super::outline::{Effort, Outline};
 
 /// Maximum number of wrong answers that the wall gets from one student, and of their characters.
 const WRONG_ANSWERS_MAX: usize = 50;
@@ -19,8 +18,6 @@ const ANSWER_LENGTH_MAX: usize = 120;
 #[derive(Debug)]
 pub(crate) struct Summary {
     pub revision: Revision,
-    /// The revision for clients of release 0.1.0.
-    pub journal_revision: String,
     /// The receipt of the latest entry.
     pub receipt: Receipt,
     /// When the first entry arrived.
@@ -67,7 +64,6 @@ impl Summary {
             .and_then(|task| task.checks.iter().position(|check| !snapshot.passed.contains(&check.id)));
         Ok(Some(Summary {
             revision,
-            journal_revision: snapshot.revision(&work.files_of(JOURNAL_COMPUTER)),
             receipt,
             began: work.entries().filter_map(|(id, _)| work.receipt(id)).fold(receipt, Ord::min).received,
             points: points_reached(work, tasks)?,
@@ -108,8 +104,8 @@ impl fmt::Display for Revision {
     }
 }
 
-/// Returns when an entry first arrived. After an upgrade, a computer sends a journal again as a new entry, for which the
-/// time of the original counts.
+/// Returns when an entry first arrived. Two imports of one journal can be different entries, so the earlier receipt
+/// counts for both.
 fn first_receipt(work: &Work, id: EntryId) -> Option<Receipt> {
     let entry = work.entry(id)?;
     if entry.cause != Cause::Import {
@@ -124,8 +120,9 @@ fn first_receipt(work: &Work, id: EntryId) -> Option<Receipt> {
 fn points_reached(work: &Work, tasks: &[Task]) -> Result<u32, WorkError> {
     let mut most = work.points_reached();
     for (_, entry) in work.entries().filter(|(_, entry)| entry.cause == Cause::Import) {
-        let task = tasks.get(entry.tasks.saturating_sub(1));
-        let unfinished = points_of_checks(task, &entry.moment.passed_checks()?);
+        let Some(task) = tasks.get(entry.tasks.saturating_sub(1)) else { continue };
+        let passed = entry.moment.passed_checks()?;
+        let unfinished = task.checks.iter().filter(|check| passed.contains(&check.id)).map(|check| check.points).sum();
         most = most.max(entry.moment.points.saturating_add(unfinished));
     }
     Ok(most)

@@ -84,7 +84,7 @@ impl Server {
     }
 
     fn journal(&mut self) -> Journal<Value> {
-        serde_json::from_str(&self.request(|store, _| store.journal()).unwrap().1).unwrap()
+        serde_json::from_str(&self.request(|store, _| store.journal()).unwrap()).unwrap()
     }
 
     fn restart(&mut self) {
@@ -145,18 +145,16 @@ impl Computer {
         reply
     }
 
-    /// Sends its journal, as release 0.1.0 does.
-    fn put(&mut self, server: &mut Server) {
-        let body = self.journal.to_json();
-        let reply = server
-            .request(|store, receipt| store.receive_journal(body.as_bytes(), self.base.as_deref(), receipt));
-        self.base = Some(reply.unwrap().revision);
+    /// Sends its journal as a new entry without a history, as after an import.
+    fn send_imported(&mut self, server: &mut Server) {
+        let imported = Work::parse(self.journal.to_json().as_bytes()).unwrap().work;
+        server.post(&imported.lines().to_text(), None).unwrap();
     }
 }
 
 /// The two ways in which work arrives.
 const SENDERS: [fn(&mut Computer, &mut Server); 2] =
-    [|computer, server| drop(computer.send(server)), Computer::put];
+    [|computer, server| drop(computer.send(server)), Computer::send_imported];
 
 #[test]
 fn two_computers_send_only_their_new_records_and_get_the_union() {
@@ -229,12 +227,12 @@ fn practice_is_kept_but_not_continued_when_the_lab_becomes_an_exam() {
 }
 
 #[test]
-fn a_journal_that_is_sent_again_as_records_after_an_exam_is_not_late() {
+fn a_journal_that_is_imported_again_after_an_exam_is_not_late() {
     let mut server = Server::new();
     server.receipt.due = Some(date(1));
     let mut released = Computer::new("home");
     released.run("put a 1", 0);
-    released.put(&mut server);
+    released.send_imported(&mut server);
     released.save(Cause::Progress, 0);
     let upgraded = Work::parse(released.journal.to_json().as_bytes()).unwrap().work;
     assert!(!server.post(&upgraded.lines().to_text(), None).unwrap().is_late);
@@ -274,20 +272,16 @@ fn the_wall_has_the_points_of_an_unfinished_task_after_a_reset_and_a_restart() {
 
 #[test]
 fn a_check_is_progress_when_it_first_passes() {
-    for send in SENDERS {
-        let mut server = Server::new();
-        let mut computer = Computer::new("home");
-        let mut progressed = Vec::new();
-        for (passed, points) in
-            [(None, 0), (None, 0), (Some("a"), 9), (None, 0), (Some("a"), 9), (Some("b"), 1)]
-        {
-            computer.journal.snapshot["passed"] = json!(passed.as_slice());
-            computer.run("put x 1", points);
-            send(&mut computer, &mut server);
-            progressed.push(server.summary().progressed);
-        }
-        assert_eq!(progressed, [1, 1, 3, 3, 3, 6].map(date));
+    let mut server = Server::new();
+    let mut computer = Computer::new("home");
+    let mut progressed = Vec::new();
+    for (passed, points) in [(None, 0), (None, 0), (Some("a"), 9), (None, 0), (Some("a"), 9), (Some("b"), 1)] {
+        computer.journal.snapshot["passed"] = json!(passed.as_slice());
+        computer.run("put x 1", points);
+        computer.send(&mut server);
+        progressed.push(server.summary().progressed);
     }
+    assert_eq!(progressed, [1, 1, 3, 3, 3, 6].map(date));
 }
 
 #[test]
@@ -309,20 +303,18 @@ fn work_grows_with_the_steps_and_not_with_the_saves() {
     const STEPS: usize = 4;
     // A term is 15 sessions of two hours, with a save every five seconds.
     let saves = if labkit_test_host::is_thorough() { 15 * 2 * 720 } else { 300 };
-    for send in SENDERS {
-        let mut server = Server::new();
-        let mut computer = Computer::new("home");
-        for step in 1..=STEPS {
-            computer.run(&"x".repeat(200), 0);
-            for _ in 0..saves / STEPS {
-                computer.save(Cause::Progress, 0);
-                send(&mut computer, &mut server);
-                assert!(fs::metadata(server.file()).unwrap().len() < 18_000 + 2200 * step as u64);
-            }
+    let mut server = Server::new();
+    let mut computer = Computer::new("home");
+    for step in 1..=STEPS {
+        computer.run(&"x".repeat(200), 0);
+        for _ in 0..saves / STEPS {
+            computer.save(Cause::Progress, 0);
+            computer.send(&mut server);
+            assert!(fs::metadata(server.file()).unwrap().len() < 18_000 + 2200 * step as u64);
         }
-        assert_eq!(server.work().entries().count(), STEPS);
-        assert!(server.work().bytes() < 1100 * STEPS);
     }
+    assert_eq!(server.work().entries().count(), STEPS);
+    assert!(server.work().bytes() < 1100 * STEPS);
 }
 
 #[test]
@@ -362,37 +354,7 @@ fn bad_input_is_refused_and_leaves_the_work_as_it_was() {
     ] {
         assert_eq!(server.post(&lines, None).unwrap_err().status, status, "{lines:.80}");
     }
-    computer.journal.snapshot["tasks"] = json!(vec![0; RECORDS_MAX + 1]);
-    let body = computer.journal.to_json();
-    let reply = server.request(|store, receipt| store.receive_journal(body.as_bytes(), None, receipt));
-    assert_eq!(reply.unwrap_err().status, 413);
     assert_eq!(fs::read(server.file()).unwrap(), before);
-}
-
-#[test]
-fn the_steps_and_files_of_two_released_computers_are_all_kept() {
-    let mut server = Server::new();
-    let mut home = Computer::new("home");
-    home.journal.header.at = date(1000);
-    home.write("both", "YQ==");
-    home.write("home", "YQ==");
-    home.run("put home 1", 0);
-    home.put(&mut server);
-    let mut campus = Computer::new("campus");
-    campus.write("both", "Yg==");
-    campus.run("put campus 1", 0);
-    campus.put(&mut server);
-    assert_eq!(campus.base.as_ref(), Some(&server.summary().journal_revision));
-
-    // These two are only open.
-    home.save(Cause::Progress, 0);
-    home.put(&mut server);
-    Computer::new("library").put(&mut server);
-    let journal = server.journal();
-    assert_eq!(journal.snapshot["steps"], campus.journal.snapshot["steps"]);
-    let files = Vec::from_iter(journal.files.0.iter().map(|(path, file)| format!("{path} {}", file.base64)));
-    assert_eq!(files, ["both Yg==", "both.restored YQ==", "home YQ=="]);
-    assert!(server.records().contains("put home 1"));
 }
 
 #[test]
@@ -411,7 +373,6 @@ fn a_released_folder_opens_whole_and_keeps_its_receipts_after_a_save() {
     }
     fs::write(folder.join("other/keys.cut.labkit.json"), "{").unwrap();
     server.restart();
-    assert_eq!(server.summary().journal_revision, "a8231549942c7dd0", "the stamp of the latest journal");
     assert_eq!(server.summary().points, 10);
     assert!(!server.file().exists());
 
