@@ -22,8 +22,8 @@ export async function exchangeRecord(server = classUrl) {
     addToRecord(lines);
     if (!hasGrown) store(SENT_KEY, String(readRecord().length));
   } catch (error) {
-    // The server would refuse the same record again. One of an earlier release does not know this request.
-    if (![400, 403, 404, 413].includes(statusOf(error))) throw error;
+    // The server would refuse the same record again.
+    if (![400, 413].includes(statusOf(error))) throw error;
     store(SENT_KEY, String(body.length));
   }
 }

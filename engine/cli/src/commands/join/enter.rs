@@ -25,8 +25,8 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
     server.authority_pem = trusted_certificates(arguments.ca_cert.as_deref(), &server, &known)?;
     let welcome = server.join(None)?;
     let title = welcome.course;
-    // The address of a lecturer's laptop can change. A server of an earlier release is recognized by its title.
-    let is_same = |class: &&Membership| class.class_id.is_some() && class.class_id == welcome.class;
+    // The address of a lecturer's laptop can change. Another class of the same course gets the same folder.
+    let is_same = |class: &&Membership| class.class_id.as_ref() == Some(&welcome.class);
     let earlier = known.iter().find(is_same).or_else(|| known.iter().find(|class| class.title == title));
     let earlier_folder =
         earlier.map(|class| folder(class).to_owned()).filter(|folder| folder.join("labs").is_dir());
@@ -44,7 +44,7 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
     };
     let server = Server { token: enrollment.token, ..server };
     // The edition only serves to announce updates of the course, so joining does not fail without it.
-    let edition = server.pulse(None, None).ok().and_then(|pulse| pulse.edition);
+    let edition = server.pulse(None, None).ok().map(|pulse| pulse.edition);
     let class = Membership {
         server,
         id: enrollment.id,
@@ -53,7 +53,7 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
         course,
         announced: Default::default(),
         is_record_refused: false,
-        class_id: welcome.class,
+        class_id: Some(welcome.class),
         edition,
     };
     replace_member(screen, &class)?;

@@ -30,7 +30,6 @@ pub fn run(
     side: Side,
 ) -> Result<(), Failure> {
     let pulse = class.server.pulse(None, None)?;
-    pulse.revisions()?;
     let is_exam = pulse.exam(lab).is_some();
     let folder = if is_exam { exam_folder(class, lab) } else { folder(class).to_owned() };
     let found = course::find(&in_folder(global, &folder), lab)?;

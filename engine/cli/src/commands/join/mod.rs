@@ -114,7 +114,7 @@ fn apply_change(
     class: &mut Membership,
 ) -> Result<(), Failure> {
     if arguments.update {
-        class.edition = class.server.pulse(None, None)?.edition;
+        class.edition = Some(class.server.pulse(None, None)?.edition);
         class.course = enter::fetch_course(screen, global, &class.server, folder(class))?;
         enter::remember(class)?;
     } else if arguments.hand {

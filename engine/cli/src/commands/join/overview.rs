@@ -61,9 +61,6 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     let pulse = reached?;
     memberships::note_pulse(class, &pulse);
     sent?;
-    if let Err(outdated) = pulse.revisions() {
-        screen.warn(outdated.message);
-    }
     Ok(Exit::Passed)
 }
 
@@ -75,8 +72,8 @@ fn standings(
 ) -> BTreeMap<String, Standing> {
     let mut labs = BTreeMap::new();
     // Work from another computer is fetched when its lab starts.
-    if let Some(revisions) = pulse.and_then(|pulse| pulse.records.as_ref()) {
-        labs.extend(revisions.keys().map(|lab| (printable(lab), Standing::Saved)));
+    if let Some(pulse) = pulse {
+        labs.extend(pulse.records.keys().map(|lab| (printable(lab), Standing::Saved)));
     }
     for work in claimed {
         let standing = of_folders.remove(&work.saved.name).unwrap_or(Standing::Nothing);
@@ -88,8 +85,7 @@ fn standings(
 }
 
 fn print(screen: &Screen, class: &Membership, labs: &BTreeMap<String, Standing>, pulse: Option<&Pulse>) {
-    let student = pulse.and_then(|pulse| pulse.student.as_ref());
-    let id = printable(student.map_or(&class.id, |student| &student.id));
+    let id = printable(pulse.map_or(&class.id, |pulse| &pulse.student.id));
     let url = &class.server.url;
     let folder = folder(class).display();
     screen.print_prose(screen.paint(Style::Bold, printable(&screen.localize(&class.title))));
@@ -100,10 +96,10 @@ fn print(screen: &Screen, class: &Membership, labs: &BTreeMap<String, Standing>,
     }
     let Some(pulse) = pulse else { return };
     let print_news = |news: Text| screen.print_prose(screen.paint(Style::Cyan, news));
-    if student.is_some_and(|student| student.has_left) {
+    if pulse.student.has_left {
         print_news(text!("You are no longer in this class. If that is a mistake, tell your instructor."));
     }
-    if class.edition.is_some() && pulse.edition.is_some() && class.edition != pulse.edition {
+    if class.edition.as_ref().is_some_and(|edition| *edition != pulse.edition) {
         print_news(text!("The course has new or changed labs. To fetch them, run labkit join --update."));
     }
     if !pulse.released.is_empty() {

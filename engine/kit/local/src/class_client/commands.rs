@@ -35,7 +35,7 @@ pub fn catch_up(screen: &Screen, membership: &Membership, mode: Mode, saved: &Sa
 fn exchange_before_start(screen: &Screen, work: &LabWork<'_>) -> Result<(), Failure> {
     let lab = &work.saved.lab;
     let pulse = work.membership.server.pulse(None, None)?;
-    if pulse.revisions()?.contains_key(lab) && work.belongs(&pulse) {
+    if pulse.records.contains_key(lab) && work.belongs(&pulse) {
         let has_moved = work.merge_fetched(&work.fetch()?)?;
         if has_moved {
             // This goes to stderr, because stdout may be JSON.

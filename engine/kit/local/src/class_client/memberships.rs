@@ -53,13 +53,13 @@ fn change_one(course: &CourseKey, edit: impl FnMut(&mut Membership)) -> Result<(
 /// Records that the student has got the announcements of a pulse, and the identity of the class.
 pub fn note_pulse(membership: &Membership, pulse: &Pulse) {
     let ids: BTreeSet<u64> = pulse.announcements.iter().map(|announcement| announcement.id).collect();
-    if ids.is_subset(&membership.announced) && membership.class_id == pulse.class {
+    if ids.is_subset(&membership.announced) && membership.class_id.as_ref() == Some(&pulse.class) {
         return;
     }
     // After an error, the announcements are only shown again.
     let _ = change_one(&membership.course, |stored| {
         stored.announced.clone_from(&ids);
-        stored.class_id.clone_from(&pulse.class);
+        stored.class_id = Some(pulse.class.clone());
     });
 }
 

@@ -20,7 +20,7 @@ const HANDOUT_TIMEOUT: Duration = Duration::from_secs(120);
 /// Maximum size of a reply, in bytes.
 const REPLY_MAX: usize = 64 << 20;
 
-/// The reply of a server that keeps the students' records.
+/// The server's answer to a student's record.
 pub(crate) enum RecordReply {
     /// All lines that the server has.
     Lines(Vec<u8>),
@@ -49,8 +49,8 @@ pub struct Server {
 #[derive(Deserialize)]
 pub struct Welcome {
     pub course: Text,
-    /// Identifies the class at any address. Earlier releases send none.
-    pub class: Option<String>,
+    /// Identifies the class at any address.
+    pub class: String,
     /// `None` if a workshop needs a name.
     #[serde(flatten)]
     pub enrollment: Option<Enrollment>,
@@ -68,15 +68,14 @@ pub struct Enrollment {
 pub struct Pulse {
     pub hand: bool,
     pub announcements: Vec<Announcement>,
-    /// The revision of each lab that has work. A server of release 0.1.0 does not send this.
-    pub records: Option<BTreeMap<String, String>>,
+    /// The revision of each lab that has work.
+    pub records: BTreeMap<String, String>,
     pub exams: Vec<Exam>,
-    pub class: Option<String>,
-    pub student: Option<WhoAmI>,
+    pub class: String,
+    pub student: WhoAmI,
     /// It changes whenever a lab is released or changed.
-    pub edition: Option<String>,
+    pub edition: String,
     /// The labs whose grades the student can see.
-    #[serde(default)]
     pub released: Vec<String>,
 }
 
@@ -145,15 +144,6 @@ struct PulseRequest<'a> {
 }
 
 impl Pulse {
-    /// Fails if the server cannot merge work.
-    pub fn revisions(&self) -> Result<&BTreeMap<String, String>, Failure> {
-        self.records.as_ref().ok_or_else(|| {
-            Failure::failed(text!(
-                "the class server runs an earlier version of labkit, which cannot receive your work. Ask your instructor to upgrade it. If a deadline comes first, run labkit submit --all and send the file to your instructor"
-            ))
-        })
-    }
-
     pub fn exam(&self, lab: &str) -> Option<&Exam> {
         self.exams.iter().find(|exam| exam.lab == lab)
     }
@@ -206,10 +196,7 @@ impl Server {
     /// Sends all lines of the student's record.
     pub(crate) fn exchange_record(&self, lines: String) -> Result<RecordReply, Failure> {
         let reply = self.send(Method::POST, "record", lines.into_bytes(), PULSE_TIMEOUT)?;
-        // An earlier server answers a route that it lacks with one of these.
-        let is_unknown_route = matches!(reply.status(), StatusCode::FORBIDDEN | StatusCode::NOT_FOUND);
         if !reply.status().is_success()
-            && !is_unknown_route
             && let Some(reason) = reason(&reply)
         {
             return Ok(RecordReply::Refused { reason });
@@ -245,7 +232,15 @@ impl Server {
 
     fn parse<T: DeserializeOwned>(&self, reply: Response<Vec<u8>>) -> Result<T, Failure> {
         let reply = self.require_success(reply)?;
-        serde_json::from_slice(reply.body()).map_err(|_| self.not_a_class_server(reply.status()))
+        serde_json::from_slice(reply.body()).map_err(|error| {
+            // A later release only adds fields, so JSON that does not fit is from an earlier one.
+            if !error.is_data() {
+                return self.not_a_class_server(reply.status());
+            }
+            Failure::failed(text!(
+                "the class server runs an earlier version of labkit, which cannot receive your work. Ask your instructor to upgrade it. If a deadline comes first, run labkit submit --all and send the file to your instructor"
+            ))
+        })
     }
 
     fn require_success(&self, reply: Response<Vec<u8>>) -> Result<Response<Vec<u8>>, Failure> {

@@ -79,10 +79,7 @@ impl LabWork<'_> {
         }
         let _lock = self.lock()?;
         let lines = lines_to_share(&self.saved.migrate()?);
-        if lines.is_empty() && pulse.records.is_none() {
-            return Ok(Standing::Nothing);
-        }
-        let revision = pulse.revisions()?.get(&self.saved.lab);
+        let revision = pulse.records.get(&self.saved.lab);
         let mut sent = self.sent();
         let is_due = !sent.unsent(&lines).is_empty() || sent.revision.as_ref() != revision;
         if is_due && sent.refusal_of(&lines).is_none() {

@@ -201,8 +201,9 @@ impl ServerLink {
                 pending.notes.push(note);
             }
         }
-        let earlier = std::mem::replace(&mut self.edition, pulse.edition.clone());
-        if earlier.is_some() && earlier != pulse.edition && class.edition != pulse.edition {
+        let earlier = self.edition.replace(pulse.edition.clone());
+        let has_changed = earlier.is_some_and(|earlier| earlier != pulse.edition);
+        if has_changed && class.edition.as_ref() != Some(&pulse.edition) {
             let note = text!("The course has new or changed labs. To fetch them, run labkit join --update.");
             pending.notes.push(note);
         }
