@@ -24,7 +24,7 @@ use labkit_work::{
 pub const EXAM_GRACE: SignedDuration = SignedDuration::from_secs(5);
 
 /// A journal does not name its computer, so the files of all journals belong to this one.
-pub const JOURNAL_COMPUTER: &str = "journal";
+const JOURNAL_COMPUTER: &str = "journal";
 /// The computer of the journals that the student has not continued.
 const ASIDE_COMPUTER: &str = "journal-aside";
 
@@ -64,7 +64,7 @@ pub fn labs(student_folder: &Path) -> io::Result<BTreeSet<String>> {
     Ok(labs)
 }
 
-/// Lists the files that [`read`] reads.
+/// Lists the files that [`read`] reads. The first one has the work that counts.
 pub fn files(student_folder: &Path, lab: &str) -> io::Result<Vec<PathBuf>> {
     let journals = journal_files(student_folder)?.into_iter().filter(|file| file.lab == lab);
     let records = Some(work_file(student_folder, lab).path).filter(|path| path.exists());
@@ -97,7 +97,7 @@ pub fn read(student_folder: &Path, lab: &str) -> io::Result<ClassWork> {
 }
 
 /// Adds a journal. Its files become the student's only if the student continues with it.
-pub fn import(
+fn import(
     work: &mut Work,
     mut journal: Journal,
     placement: Placement,

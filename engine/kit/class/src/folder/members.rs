@@ -10,7 +10,7 @@ use labkit_grader::remove_results;
 use labkit_reports::report::csv::{id_cell, line};
 use labkit_text::{Text, text};
 
-use super::{Author, Change, EARLIER_GRADEBOOK, Folder};
+use super::{Author, Change, Folder};
 use crate::secrets::{new_token, secret};
 
 const LINKS_HEADER: &str = "\u{feff}id,name,email,link\r\n";
@@ -72,10 +72,7 @@ impl Folder {
         let members = self.with_merged(key)?;
         // The gradebook goes first, so that the command can be repeated if that fails.
         let kept = remove_results(&self.0, &self.gradebook())?;
-        let earlier = self.0.join(EARLIER_GRADEBOOK);
-        if earlier.exists() {
-            fs::remove_dir_all(earlier)?;
-        }
+        self.remove_earlier_gradebook()?;
         for member in &members {
             // This invalidates the link, so that no request writes work while it is deleted.
             fs::remove_file(member.folder(&self.0).join(STUDENT))?;

@@ -2,9 +2,10 @@
 //! atomically, so a copy of the folder is a backup.
 //!
 //! - `settings`: `class.json`. `members`: the students and their links. `sources`: the roster and the policy.
-//! - `changes`: who has changed what. `scratch`: a copy to try a change in.
+//! - `changes`: who has changed what. `scratch`: a copy to try a change in. `earlier`: a folder of release 0.1.0.
 
 mod changes;
+mod earlier;
 mod members;
 mod scratch;
 mod settings;
@@ -21,8 +22,6 @@ use labkit_grader::class_folder::{DECISIONS, GRADEBOOK, LINKS, MARKS, SETTINGS, 
 pub use changes::{Author, Change};
 pub(crate) use settings::{Assistant, Settings};
 
-/// The gradebook that the wall of earlier releases made for each download.
-const EARLIER_GRADEBOOK: &str = ".grades";
 const SERVER_LOCK: &str = ".lock";
 
 #[derive(Debug, Clone)]
@@ -76,7 +75,7 @@ impl Folder {
         self.0.join(GRADEBOOK)
     }
 
-    /// Removes the temporary files of a server that was killed, and takes over the gradebook of an earlier release.
+    /// Removes the temporary files of a server that was killed.
     pub(crate) fn tidy(&self) -> io::Result<()> {
         let students = fs::read_dir(self.0.join(WORK))?.flatten().map(|entry| entry.path());
         for folder in students.filter(|path| path.is_dir()).chain([self.0.clone()]) {
@@ -87,10 +86,6 @@ impl Folder {
                     fs::remove_dir_all(entry.path())?;
                 }
             }
-        }
-        let earlier = self.0.join(EARLIER_GRADEBOOK);
-        if earlier.is_dir() && !self.gradebook().exists() {
-            fs::rename(earlier, self.gradebook())?;
         }
         Ok(())
     }

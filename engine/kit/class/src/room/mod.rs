@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Instant;
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 use labkit_course::Lab;
 use labkit_gradebook::KnownLab;
 use labkit_grader::class_folder::{Member, Window, read_settings};
@@ -154,7 +154,8 @@ impl Room {
         folder.tidy()?;
         let (stored, recovery) = read_settings::<Settings>(folder.path())?;
         let mut settings = stored.clone().served_at(url, !folder.members()?.all.is_empty());
-        complete_exams(&mut settings, &course);
+        let minutes_of = |name: &str| Some(course.labs.iter().find(|lab| lab.name() == name)?.lab.minutes);
+        folder.convert_earlier(&mut settings, minutes_of)?;
         // A server must be able to start on a full disk, unless its links would be wrong.
         let links_have_changed = stored.url != settings.url || stored.staff_token != settings.staff_token;
         let tolerate = |written: io::Result<()>| if links_have_changed { written } else { Ok(()) };
@@ -402,15 +403,5 @@ impl Room {
             return None;
         }
         self.settings().exams.get(lab.name())?.window_at(member, now)
-    }
-}
-
-/// Gives each exam without an end the duration of its lab. An earlier release stored no end in that case.
-fn complete_exams(settings: &mut Settings, course: &Course) {
-    for lab in &course.labs {
-        if let Some(exam) = settings.exams.get_mut(lab.name()) {
-            let duration = SignedDuration::from_mins(lab.lab.minutes.into());
-            exam.closes = exam.closes.or_else(|| exam.opens?.checked_add(duration).ok());
-        }
     }
 }

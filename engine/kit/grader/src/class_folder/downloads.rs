@@ -123,12 +123,7 @@ fn upload(folder: PathBuf, lab: &str, student: &str, windows: &[Window]) -> io::
         due: windows.iter().map(|window| window.due()).max().map(|end| end.to_string()),
         ..Source::default()
     };
-    let mut files = class_work::files(&folder, lab)?;
-    // The file with the work that counts comes first: the history, or else the journal of release 0.1.0.
-    files.sort_by_key(|file| {
-        (file.parent() != Some(&folder), file.extension().is_some_and(|ending| ending == "json"))
-    });
-    let mut files = files.into_iter();
+    let mut files = class_work::files(&folder, lab)?.into_iter();
     let Some(first) = files.next() else { return Ok(None) };
     let beside = files.map(PathBuf::into_os_string).collect();
     let sittings = windows.iter().map(|window| (window.opens, window.due())).collect();

@@ -87,7 +87,7 @@ impl SavedWork {
         Ok(saved)
     }
 
-    /// Reads the result of [`SavedWork::to_kept`]. Returns `None` for a copy of release 0.1.0, which has one journal.
+    /// Reads the result of [`SavedWork::to_kept`]. Returns `None` for any other copy, which is read like an upload.
     pub fn of_kept(zip: &Path, lab: &str) -> Result<Option<SavedWork>, Unreadable> {
         let Ok(Location { tree, inside: file, .. }) = FileTree::locate(&zip.join(KEPT_WORK)) else {
             return Ok(None);

@@ -62,7 +62,6 @@ pub(super) fn share_marks(
     let take_over = |marks: &mut AnswerSheet| marks.take_over(&context.sheet, context.previous.as_ref());
     let mut marks = read_marks(class, warnings)?;
     let has_new = take_over(&mut marks) > 0;
-    // A folder of an earlier release stays as it is until it is served again.
     let keeps_marks = context.class.as_ref().is_some_and(|terms| terms.keeps_marks);
     if has_new && keeps_marks {
         store_marks(host, class, take_over, warnings);
