@@ -266,7 +266,7 @@ test("on a shared computer, nobody sends or sees the work of another student", T
   await student.sees("main", "Without a link, nothing is sent");
   assert.match(await workOf("id4"), /own 1/);
   assert.equal(await workOf("id3"), "");
-  const left = await page.evaluate(`import("../../assets/lab/storage.js").then(async ({ transact }) => {
+  const left = await page.evaluate(`import("../../assets/lab/database.js").then(async ({ transact }) => {
     let keys;
     await transact((store) => { keys = store.getAllKeys(); });
     return JSON.stringify([keys.result, localStorage, sessionStorage]);

@@ -1,7 +1,8 @@
 // What the class server has acknowledged. Receipts are stored beside the work, so any page of the book can send any lab.
 // Sending twice is harmless, so a receipt that is lost or out of date costs only a request.
 
-import { keyOf, transact } from "../lab/storage.js";
+import { transact } from "../lab/database.js";
+import { keyOf } from "../lab/storage.js";
 
 /**
  * @typedef {object} RecordsReceipt
