@@ -8,10 +8,11 @@ import { join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launch, serveFolder, TIMEOUT_MS } from "./browser.js";
-import { COURSE, serveClass } from "./class-server.js";
+import { COURSE, serveClass, tokenOf } from "./class-server.js";
 import { THOROUGH } from "./depth.js";
 import { findings } from "./findings.js";
 import { buildBook, labkit } from "./site.js";
+import { storeAsReleased } from "./stored.js";
 import { Student } from "./student.js";
 
 const LAB = "labs/colors/index.html";
@@ -59,8 +60,11 @@ async function until(what, holds) {
   for (const end = Date.now() + TIMEOUT_MS; !(await holds()); await sleep(250)) assert.ok(Date.now() < end, what);
 }
 
+/** Returns a student's latest version, as the wall fetches it. @param {typeof room} server @param {string} link */
+const latestOf = (server, link) => server.ask(server.wall, "GET", `staff/work/${tokenOf(link).slice(0, 16)}/colors`);
+
 /** @param {string} id */
-const workOf = async (id, lab = "colors") => room.ask(await room.linkOf(id), "GET", `work/${lab}`);
+const workOf = async (id) => latestOf(room, await room.linkOf(id));
 
 /** @param {string} id */
 const recordsOf = async (id) => room.ask(await room.linkOf(id), "GET", "records/colors");
@@ -125,12 +129,10 @@ test("any page sends the work that release 0.1.0 has left unsent", async () => {
   const sending = sample.replaceAll("run-a-pod", "colors");
   const afterReset = JSON.parse(sending);
   Object.assign(afterReset.snapshot, { done: {}, steps: [{ atMs: 1, step: { etcdctl: "put practice 1" } }] });
+  afterReset.kept.at = new Date(Date.parse(afterReset.kept.at) + DAY_MS).toISOString();
   const student = await computer();
   await joinAs(student, "id9");
-  await student.page.evaluate(`import("${room.url}assets/lab/storage.js").then(({ keyOf, transact }) => transact((store) => {
-    store.put(${JSON.stringify(JSON.stringify(afterReset))}, [keyOf("colors"), "text"]);
-    store.put(${JSON.stringify({ sending })}, [keyOf("colors"), "receipt"]);
-  }))`);
+  await storeAsReleased(student.page, "colors", JSON.stringify(afterReset), { path: "/@id9/", sending });
   await student.page.reload();
   await student.sees(".class-list", "Saved");
   await arrives("id9", "practice");
@@ -444,16 +446,15 @@ test("the wall shows a workshop of 30 and of 300", THOROUGH, async (context) => 
   await student.press("Join the class");
   const own = await student.page.locator(".class-card input[readonly]").inputValue();
   await student.start(`${workshop.url}en/${LAB}`);
-  // The scripted students send the journals of this one.
+  // The scripted students send the records of this one.
   /** @type {string[]} */
-  const journals = [];
+  const stages = [];
   /** @param {string} command @param {string} seen @param {RegExp} saved */
   const record = async (command, seen, saved) => {
     await student.run(command);
     await student.sees(".lab-task", seen);
-    const read = () => workshop.ask(own, "GET", "work/colors");
-    await until(command, async () => saved.test(await read()));
-    journals.push(await read());
+    await until(command, async () => saved.test(await latestOf(workshop, own)));
+    stages.push(await workshop.ask(own, "GET", "records/colors"));
   };
   await record("etcdctl put sky red", "Task 1/4", /sky red/);
   await record(`etcdctl put sky blue; labkit next; labkit answer revision '${MARKUP}'`, "Task 2/4", /"wrong":\[.*img/);
@@ -481,7 +482,7 @@ test("the wall shows a workshop of 30 and of 300", THOROUGH, async (context) => 
   /** @type {string[]} */
   const links = [];
   for (const size of [30, 300]) {
-    while (links.length < size - 1) links.push(await addParticipant(workshop, links.length, journals));
+    while (links.length < size - 1) links.push(await addParticipant(workshop, links.length, stages));
     for (const [language, colorScheme] of /** @type {const} */ ([
       ["en", "light"],
       ["ko", "dark"],
@@ -522,19 +523,19 @@ test("the wall shows a workshop of 30 and of 300", THOROUGH, async (context) => 
 
 /**
  * Adds a scripted student, and returns the link. Every eighth one is stuck.
- * @param {typeof room} workshop @param {number} index @param {string[]} journals
+ * @param {typeof room} workshop @param {number} index @param {string[]} stages
  */
-async function addParticipant(workshop, index, journals) {
+async function addParticipant(workshop, index, stages) {
   const name = `${index % 3 === 0 ? "참가자" : "Participant"} ${index + 1}`;
   const link = `#join=${JSON.parse(await workshop.ask(workshop.join, "POST", "join", { name })).token}`;
-  const journal = journals[[2, 3, 0, 3, 1, 4, 5, 2, 3, 4, -1][index % 11]];
-  if (journal) await workshop.ask(link, "PUT", "work/colors", journal);
-  if (!journal || index % 8 !== 0) return link;
+  const records = stages[[2, 3, 0, 3, 1, 4, 5, 2, 3, 4, -1][index % 11]];
+  if (records) await workshop.ask(link, "POST", "records/colors", records);
+  if (!records || index % 8 !== 0) return link;
   // The server reads a student's files again when the link changes, and takes their times from there.
   const { key } = (await workshop.readWall()).students.find(({ id }) => id === name) ?? assert.fail();
   const file = join(workshop.folder, "work", key, "colors.work.jsonl");
   const received = `"received":"${new Date(Date.now() - 7 * 60_000).toISOString()}"`;
-  await writeFile(file, (await readFile(file, "utf8")).replace(/"received":"[^"]+"/, received));
+  await writeFile(file, (await readFile(file, "utf8")).replace(/"received":"[^"]+"/g, received));
   return JSON.parse(await workshop.ask(workshop.wall, "POST", "staff/revoke", { key })).link;
 }
 

@@ -185,7 +185,7 @@ test("a lab refuses the stored work of a newer release, and keeps it", async (co
   await student.page.goto(LAB);
   await student.press("Continue the lab");
   await student.sees(".lab-cover", "10.0.0");
-  assert.deepEqual((await storage(student)).work, [NEWER]);
+  assert.deepEqual((await storage(student)).work, [`${NEWER}\n`]);
 });
 
 test("a lab refuses to import the work of a newer release, and keeps its own", THOROUGH, async (context) => {

@@ -5,15 +5,15 @@ import { TIMEOUT_MS } from "./browser.js";
 
 /** @import { Page } from "playwright-core" */
 
-/** Returns the lines of all labs, and their released journals. @param {Page} page @returns {Promise<string[]>} */
+/** Returns the lines of each lab. @param {Page} page @returns {Promise<string[]>} */
 export function storedWork(page) {
   return page.evaluate(async () => {
     const url = new URL(`${document.documentElement.dataset.book}../assets/lab/storage.js`, location.href);
     /** @type {typeof import("../../book/theme/lab/storage.js")} */
-    const { copiesOf, keyOf, listWork, readWork } = await import(url.href);
+    const { keyOf, listWork, readWork, textOf } = await import(url.href);
     const labs = [...(await listWork()).keys()].sort();
     const works = await Promise.all(labs.map((lab) => readWork(keyOf(lab))));
-    return works.flatMap(copiesOf);
+    return works.map((work) => textOf(work));
   });
 }
 
@@ -26,10 +26,13 @@ export async function waitUntilStored(page, pattern) {
   }
 }
 
-/** Takes a lab over, and replaces its journal. @param {Page} page @param {string} lab @param {string} journal */
-export function storeAsReleased(page, lab, journal) {
+/**
+ * Stores a journal. `sending` is an earlier one that the class server has not acknowledged.
+ * @param {Page} page @param {string} lab @param {string} journal @param {{ path?: string, sending?: string }} [options]
+ */
+export function storeAsReleased(page, lab, journal, { path = "/course/", sending = "" } = {}) {
   /** @param {string[]} values */
-  const write = ([key, journal]) =>
+  const write = ([key, journal, sending]) =>
     new Promise((resolve) => {
       const opening = indexedDB.open("labkit", 1);
       opening.onupgradeneeded = () => opening.result.createObjectStore("work");
@@ -38,8 +41,9 @@ export function storeAsReleased(page, lab, journal) {
         opening.result.close();
         transaction.objectStore("work").put(Math.random(), [key, "owner"]);
         transaction.objectStore("work").put(journal, [key, "text"]);
-        transaction.oncomplete = () => resolve(new BroadcastChannel(key).postMessage("taken"));
+        if (sending) transaction.objectStore("work").put({ sending }, [key, "receipt"]);
+        transaction.oncomplete = () => resolve(undefined);
       };
     });
-  return page.evaluate(write, [`labkit:/course/${lab}`, journal]);
+  return page.evaluate(write, [`labkit:${path}${lab}`, journal, sending]);
 }

@@ -72,13 +72,14 @@ test("work that release 2718534 stored in the browser is continued", THOROUGH, a
   await student.reads("labkit answer outage 1.5");
 });
 
-test("a tab of release 0.1.0 that is still open adds its work, and destroys none", THOROUGH, async (context) => {
+test("a journal of release 0.1.0 is added to the lines of its lab", THOROUGH, async (context) => {
   const student = await newStudent(context);
   await work(student);
   await saved(student);
   const later = JSON.stringify(new Date(Date.now() + 1000));
   await storeAsReleased(student.page, "kill-the-leader", RELEASED.replace(/"at":"[^"]*"/, `"at":${later}`));
-  await student.restart(() => student.press("Continue here"));
+  await student.page.reload();
+  await student.waitForPrompt();
   await student.run("history");
   await student.reads("labkit answer outage 1.5");
   await student.press("History");
@@ -92,7 +93,7 @@ test("a damaged journal is exported before the lab starts without it", THOROUGH,
   await student.page.goto(LAB);
   await storeAsReleased(student.page, "kill-the-leader", RELEASED.slice(0, 200));
   await student.page.locator(".lab-start > button").click();
-  assert.equal(await student.download(() => student.press("Export it and start over")), RELEASED.slice(0, 200));
+  assert.equal(await student.download(() => student.press("Export it and start over")), `${RELEASED.slice(0, 200)}\n`);
   await waitUntilStored(student.page, /"entry"/);
   await student.page.reload();
   await student.waitForPrompt();

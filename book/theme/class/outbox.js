@@ -9,12 +9,12 @@ import { read, request, statusOf } from "./api.js";
 import { readReceipts, writeReceipt } from "./receipts.js";
 import { exchangeRecord } from "./record.js";
 
-/** @import { Acknowledgement, JournalStored, Pulse } from "./protocol" */
-/** @import { RecordsReceipt } from "./receipts.js" */
+/** @import { Acknowledgement, Pulse } from "./protocol" */
+/** @import { Receipt } from "./receipts.js" */
 /** @import { StoredWork } from "../lab/storage.js" */
 
 /**
- * @typedef {import("../lab/storage.js").Head & import("./receipts.js").Receipts} Entry
+ * @typedef {{ revision: number, receipt: Receipt }} Entry
  * @typedef {"saved" | "waiting" | "late" | "refused"} State
  */
 
@@ -22,7 +22,7 @@ const TOKEN = member?.token ?? "";
 const RECORDS_TYPE = "application/jsonl";
 
 /** @type {Entry} */
-export const NO_WORK = { revision: 0, records: {}, journal: {} };
+export const NO_WORK = { revision: 0, receipt: {} };
 
 /** The labs of this page. Their work is sent from memory if the browser cannot store it. @type {Map<string, StoredWork>} */
 export const openWork = new Map();
@@ -37,23 +37,13 @@ const isFinal = (error) => [400, 404, 413].includes(statusOf(error));
 export const isClassLab = (lab) => /^[^/:]+$/.test(lab) && !isExercise(lab);
 
 /** @param {Entry} entry */
-const hasUnsentLines = ({ revision, records }) => revision > (records.refusal?.revision ?? records.sent ?? 0);
-
-/** Returns the oldest first: the student may have reset the lab in between. @param {Entry} entry */
-function unsentJournals({ released, journal }) {
-  const texts = new Set([journal.sending ?? "", released ?? ""]);
-  return [...texts].filter((text) => text !== "" && text !== journal.sent);
-}
-
-/** @param {Entry} entry */
-export const refusalOf = ({ released, records, journal }) =>
-  records.refusal?.message ?? (released ? journal.refusal : undefined);
+const hasUnsentLines = ({ revision, receipt }) => revision > (receipt.refusal?.revision ?? receipt.sent ?? 0);
 
 /** @param {Entry} entry @returns {State} */
 export function stateOf(entry) {
-  if (hasUnsentLines(entry) || unsentJournals(entry).length > 0) return "waiting";
-  if (refusalOf(entry)) return "refused";
-  return (entry.records.reply ?? entry.journal).isLate ? "late" : "saved";
+  if (hasUnsentLines(entry)) return "waiting";
+  if (entry.receipt.refusal) return "refused";
+  return entry.receipt.reply?.isLate ? "late" : "saved";
 }
 
 /** Whether the server has the work. @param {Entry} entry */
@@ -63,38 +53,36 @@ export const isDelivered = (entry) => ["saved", "late"].includes(stateOf(entry))
 export async function listEntries() {
   /** @type {Map<string, import("../lab/storage.js").Head>} */
   const heads = await listWork().catch(() => new Map());
-  for (const [lab, { revision, released }] of openWork) {
-    if (revision > (heads.get(lab)?.revision ?? 0)) heads.set(lab, { revision, released });
+  for (const [lab, { revision }] of openWork) {
+    if (revision > (heads.get(lab)?.revision ?? 0)) heads.set(lab, { revision });
   }
   const labs = [...heads].filter(([lab]) => isClassLab(lab));
   const receipts = await readReceipts(labs.map(([lab]) => lab));
-  return new Map(labs.map(([lab, head], index) => [lab, { ...head, ...receipts[index] }]));
+  return new Map(labs.map(([lab, { revision }], index) => [lab, { revision, receipt: receipts[index] }]));
 }
 
 /** Compares a pulse with the receipts from before it. @param {Pulse} pulse @param {Map<string, Entry>} entries */
 export async function compareReceipts(pulse, entries) {
   for (const [lab, entry] of entries) {
     if (!isDelivered(entry)) continue;
-    const revision = pulse.records?.[lab] ?? null;
-    if (entry.records.reply && entry.records.reply.revision !== revision) unconfirmed.add(lab);
-    if (entry.released && revision === null) await writeReceipt(lab, "journal", {});
+    const revision = pulse.records[lab] ?? null;
+    if (entry.receipt.reply && entry.receipt.reply.revision !== revision) unconfirmed.add(lab);
   }
 }
 
 /** Makes the next request send all lines of a lab. @param {string} lab */
-export const markAllUnsent = (lab) => writeReceipt(lab, "records", {});
+export const markAllUnsent = (lab) => writeReceipt(lab, {});
 
 /** Sends what the server may lack. Rejects if that has to be tried again. @param {string} lab @param {Entry} entry */
 export async function send(lab, entry) {
-  await sendJournals(lab, entry);
   if (!hasUnsentLines(entry) && !unconfirmed.has(lab)) return;
   const open = openWork.get(lab);
   const work = open && open.revision >= entry.revision ? open : await readWork(keyOf(lab));
-  await sendLines(lab, work, entry.records);
+  await sendLines(lab, work, entry.receipt);
   unconfirmed.delete(lab);
 }
 
-/** @param {string} lab @param {StoredWork} work @param {RecordsReceipt} receipt @returns {Promise<void>} */
+/** @param {string} lab @param {StoredWork} work @param {Receipt} receipt @returns {Promise<void>} */
 async function sendLines(lab, work, receipt) {
   // A running lab goes on saving while the request is under way.
   const { revision } = work;
@@ -104,22 +92,23 @@ async function sendLines(lab, work, receipt) {
     reply = await postLines(lab, work, receipt);
   } catch (error) {
     if (!isFinal(error)) throw error;
-    return writeReceipt(lab, "records", { ...receipt, refusal: { revision, message: messageOf(error) } });
+    return writeReceipt(lab, { ...receipt, refusal: { revision, message: messageOf(error) } });
   }
-  if (!reply.needsAll) return writeReceipt(lab, "records", { sent: revision, reply });
+  if (!reply.needsAll) return writeReceipt(lab, { sent: revision, reply });
   await markAllUnsent(lab);
   return sendLines(lab, work, {});
 }
 
 /**
  * Sends the lines that a receipt does not cover. With `keepalive`, the request outlives the page.
- * @param {string} lab @param {StoredWork} work @param {RecordsReceipt} receipt @returns {Promise<Acknowledgement>}
+ * @param {string} lab @param {StoredWork} work @param {Receipt} receipt @returns {Promise<Acknowledgement>}
  */
 export async function postLines(lab, work, { sent, reply }, { keepalive = false } = {}) {
   const base = reply?.revision;
   const body = textOf(work, base ? sent : 0);
+  const query = base ? `?base=${encodeURIComponent(base)}` : "";
   const options = { method: "POST", body, keepalive };
-  return read(await request(TOKEN, `records/${lab}${queryOf(base)}`, options, RECORDS_TYPE));
+  return read(await request(TOKEN, `records/${lab}${query}`, options, RECORDS_TYPE));
 }
 
 /** Sends all work to the class at a new address. @param {URL} server */
@@ -133,25 +122,6 @@ export async function sendAllTo(server) {
   }
   await exchangeRecord(server);
 }
-
-/** Sends the work that a page of release 0.1.0 has left unsent. @param {string} lab @param {Entry} entry */
-async function sendJournals(lab, entry) {
-  let { revision } = entry.journal;
-  for (const body of unsentJournals(entry)) {
-    try {
-      /** @type {JournalStored} */
-      const reply = await read(await request(TOKEN, `work/${lab}${queryOf(revision)}`, { method: "PUT", body }));
-      revision = reply.revision;
-      await writeReceipt(lab, "journal", { revision, sent: body, isLate: reply.isLate });
-    } catch (error) {
-      if (!isFinal(error)) throw error;
-      await writeReceipt(lab, "journal", { revision, sent: body, refusal: messageOf(error) });
-    }
-  }
-}
-
-/** @param {string | null | undefined} base */
-const queryOf = (base) => (base ? `?base=${encodeURIComponent(base)}` : "");
 
 /** Returns the server's lines, or `undefined` if a network's login page has answered. @param {string} lab */
 export async function fetchLines(lab) {

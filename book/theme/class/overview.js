@@ -7,7 +7,7 @@ import { lacksEngine } from "../engine/edition.js";
 import { button, openDialog, prose } from "../lab/controls.js";
 import { transact } from "../lab/database.js";
 import { mergeWork } from "../lab/saved-work.js";
-import { copiesOf, deleteWork, keyOf, listWork, readWork } from "../lab/storage.js";
+import { deleteWork, keyOf, listWork, readWork, textOf } from "../lab/storage.js";
 import { missingEngineNotice } from "../lab/unavailable.js";
 import { adoptRecord } from "../work/record.js";
 import { post } from "./api.js";
@@ -134,7 +134,7 @@ async function offerGuestWork(place) {
   if (labs.length === 0) return;
   const adopt = async () => {
     for (const lab of labs) {
-      await mergeWork(lab, copiesOf(await readWork(GUEST_PREFIX + lab)));
+      await mergeWork(lab, [textOf(await readWork(GUEST_PREFIX + lab))]);
       await deleteWork(GUEST_PREFIX + lab);
     }
     adoptRecord(GUEST_PREFIX);

@@ -47,7 +47,7 @@ export async function start() {
     setText(name.children[0], status.pulse?.student.name || (member?.name ?? ""));
     showNews();
     const place = document.querySelector(".lab-start");
-    if (status.pulse?.records?.[place?.getAttribute("data-lab") ?? ""]) {
+    if (status.pulse?.records[place?.getAttribute("data-lab") ?? ""]) {
       place?.querySelector(":scope > .button span")?.replaceChildren(t("Continue the lab"));
     }
   });

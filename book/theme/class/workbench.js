@@ -7,7 +7,7 @@ import { element, siteUrl } from "../book/page.js";
 import { WorkError } from "../lab/ask-engine.js";
 import { button, openDialog } from "../lab/controls.js";
 import { hasWork } from "../lab/storage.js";
-import { fetchLines, markAllUnsent, NO_WORK, openWork, postLines, refusalOf, stateOf } from "./outbox.js";
+import { fetchLines, markAllUnsent, NO_WORK, openWork, postLines, stateOf } from "./outbox.js";
 import { setText } from "./parts.js";
 import { follow, INTERVAL_MS, remaining, sendPulse, sendWork, setHand, status } from "./pulse.js";
 import { REVOKED, STATES } from "./student.js";
@@ -107,13 +107,13 @@ export class ClassControls {
   #mayLackExamWork() {
     const isExam = siteUrl.href !== classUrl.href;
     const { pulse } = status;
-    return isExam && !hasWork(this.#work) && (!pulse || Boolean(pulse.records?.[this.#lab]));
+    return isExam && !hasWork(this.#work) && (!pulse || Boolean(pulse.records[this.#lab]));
   }
 
   /** A page that closes has no time for its storage. The next page repeats the request, and gets the reply. */
   #sendLast() {
     if (!this.#session.isRunning || stateOf(this.#entry) !== "waiting") return;
-    postLines(this.#lab, this.#work, this.#entry.records, { keepalive: true }).catch(() => {});
+    postLines(this.#lab, this.#work, this.#entry.receipt, { keepalive: true }).catch(() => {});
   }
 
   #setDeadline() {
@@ -168,12 +168,12 @@ export class ClassControls {
       late: t(
         "Your last changes arrived after the end. They are kept, but do not count. If you made them in time, tell your instructor.",
       ),
-      refused: status.isRevoked ? REVOKED : (refusalOf(this.#entry) ?? ""),
+      refused: status.isRevoked ? REVOKED : (this.#entry.receipt.refusal?.message ?? ""),
     }[state];
   }
 
   #showOtherComputer() {
-    const latest = this.#entry.records.reply?.latest;
+    const latest = this.#entry.receipt.reply?.latest;
     if (!latest || this.#work.lines.has(latest)) return this.#hideOtherComputer();
     this.#otherComputer ??= this.#notices.show(t("You have continued this lab on another computer."), {
       kind: "warning",

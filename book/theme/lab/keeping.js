@@ -5,7 +5,7 @@ import { bookUrl, element, siteUrl, store, stored } from "../book/page.js";
 import { progressOf } from "../book/progress.js";
 import { findHost } from "./host.js";
 import { shapeOfWork } from "./shapes.js";
-import { hasWork, keyOf, readHead } from "./storage.js";
+import { isStored, keyOf } from "./storage.js";
 
 const isInFrame = self !== top;
 let hasAsked = false;
@@ -21,12 +21,12 @@ const myWork = (label) => element("a", { href: new URL("students/my-work.html#ba
 export async function stateOfWork(lab, host) {
   const isStarted = progressOf(lab) !== null;
   // The browser stores the playground even under `labkit book serve`.
-  const head = host?.isNative && !shapeOfWork(lab) ? null : await readHead(keyOf(lab)).catch(() => null);
-  if (head && hasWork(head)) return "saved";
+  const hasWork = host?.isNative && !shapeOfWork(lab) ? null : await isStored(keyOf(lab)).catch(() => null);
+  if (hasWork) return "saved";
   if (!isStarted) return "none";
   host ??= await findHost();
   // Work that cannot be read may still exist. The lab reports that failure when it starts.
-  return head && host && !host.isNative ? "gone" : "saved";
+  return hasWork === false && host && !host.isNative ? "gone" : "saved";
 }
 
 export function goneNotice() {

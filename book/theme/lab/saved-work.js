@@ -3,7 +3,7 @@
 
 import { t } from "../book/messages.js";
 import { mergeCopies } from "./ask-engine.js";
-import { keyOf, readWork, textOf, writeChanges, writeOwner } from "./storage.js";
+import { applyChanges, keyOf, readWork, textOf, writeChanges, writeOwner } from "./storage.js";
 
 /** @import { WorkSummary } from "./protocol" */
 
@@ -30,8 +30,6 @@ export class SavedWork {
   revision = 0;
   /** @type {WorkSummary | undefined} */
   summary;
-  /** A journal of release 0.1.0 that the lines do not contain yet. @type {string | undefined} */
-  released;
   /** Whether a part of the work exists only in this tab. */
   isUnsaved = false;
   #key;
@@ -41,8 +39,6 @@ export class SavedWork {
   #changed = new Set();
   /** The revision that the storage is known to have. */
   #storedRevision = 0;
-  /** The released journal that the next write marks as merged. @type {string | undefined} */
-  #merged;
   #writing = Promise.resolve();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #retry;
@@ -81,44 +77,24 @@ export class SavedWork {
     this.revision = this.#storedRevision = stored.revision;
     this.summary = stored.summary;
     this.computer = stored.computer ?? this.computer;
-    this.released = stored.released;
     this.#changed.clear();
     if (unsaved) await this.save(unsaved);
   }
 
   /**
-   * Adds other copies of the work, and the released journal. The lab must not be running. Returns whether that has
-   * changed anything.
+   * Adds other copies of the work. The lab must not be running. Returns whether that has changed anything.
    * @param {string[]} copies
    */
   async merge(copies) {
-    const all = [this.released ?? "", ...copies].filter(Boolean);
-    if (all.length === 0) return false;
-    const merged = await mergeCopies(textOf(this), all, this.#listener.onProgress);
-    this.dismissReleased();
+    const merged = await mergeCopies(textOf(this), copies, this.#listener.onProgress);
     await this.save(merged);
     return Object.keys(merged.changes).length > 0;
   }
 
-  /** Stops merging the released journal, until a tab of that release changes it. It stays in the storage. */
-  dismissReleased() {
-    this.#merged = this.released ?? this.#merged;
-    this.released = undefined;
-  }
-
-  /**
-   * Applies the engine's changes, and waits until they are stored or refused.
-   * @param {{ changes: Record<string, string | null>, summary?: WorkSummary | null }} saved
-   */
-  save({ changes, summary }) {
-    // A revision that was sent to a class server but never stored must not be used again after a reload.
-    this.revision = Math.max(this.revision + 1, Date.now());
-    this.summary = summary ?? this.summary;
-    for (const [name, line] of Object.entries(changes)) {
-      if (line === null) this.lines.delete(name);
-      else this.lines.set(name, { line, revision: this.revision });
-      this.#changed.add(name);
-    }
+  /** Applies the engine's changes, and waits until they are stored or refused. @param {import("./storage.js").Saved} saved */
+  save(saved) {
+    applyChanges(this, saved);
+    for (const name of Object.keys(saved.changes)) this.#changed.add(name);
     return this.#flush();
   }
 
@@ -139,12 +115,10 @@ export class SavedWork {
     const { revision, summary, computer } = this;
     const work = { revision, summary, computer, lines: new Map(this.lines) };
     const names = this.#changed;
-    const merged = this.#merged;
     this.#changed = new Set();
     try {
-      const isOwner = await writeChanges(this.#key, this.#tab, { work, names, merged });
+      const isOwner = await writeChanges(this.#key, this.#tab, { work, names });
       if (!isOwner) return this.#listener.onTaken();
-      if (this.#merged === merged) this.#merged = undefined;
       this.#storedRevision = work.revision;
       this.isUnsaved = false;
       this.#listener.onSaved();

@@ -112,7 +112,7 @@ export class Session {
     this.#connection?.close();
     this.#connection = undefined;
     this.#interrupt();
-    const halt = await this.#prepareWork(startsOver).catch(haltOf);
+    const halt = await this.#prepareWork().catch(haltOf);
     if (halt) return this.#halt(halt);
     if (this.lab && this.work && !this.practice && !hasWork(this.work)) holdProgress(this.lab);
     this.#hasStarted = false;
@@ -138,15 +138,8 @@ export class Session {
     });
   }
 
-  /** @param {boolean} startsOver */
-  async #prepareWork(startsOver) {
+  async #prepareWork() {
     await this.work?.claim();
-    try {
-      await this.work?.merge([]);
-    } catch (error) {
-      if (!(startsOver && error instanceof WorkError)) throw error;
-      this.work?.dismissReleased();
-    }
     return this.#host.isNative ? undefined : this.beforeStart(this.#host.release);
   }
 

@@ -1,7 +1,7 @@
 // The shapes of the playground. Each keeps its own work. The other half is engine/kit/workbench/src/page/playground.rs.
 
 import { store, stored } from "../book/page.js";
-import { hasWork, keyOf, readHead } from "./storage.js";
+import { isStored, keyOf } from "./storage.js";
 
 /** @typedef {"basic" | "upgrade" | "ha"} Shape */
 
@@ -22,8 +22,8 @@ const isShape = (text) => text !== null && Object.hasOwn(WORK_NAMES, text);
 async function firstShape() {
   const chosen = [new URLSearchParams(location.search).get("shape"), stored(CHOICE)].find(isShape);
   if (chosen) return chosen;
-  const head = await readHead(keyOf(WORK_NAMES.ha)).catch(() => null);
-  return head && hasWork(head) ? "ha" : "basic";
+  const hasWork = await isStored(keyOf(WORK_NAMES.ha)).catch(() => false);
+  return hasWork ? "ha" : "basic";
 }
 
 /**

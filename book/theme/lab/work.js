@@ -7,7 +7,7 @@ import { accepted, askEngine } from "./ask-engine.js";
 import { button, chooseFiles, download, openDialog } from "./controls.js";
 import { shareWork } from "./copy.js";
 import { askToReset } from "./reset.js";
-import { copiesOf } from "./storage.js";
+import { textOf } from "./storage.js";
 import { isOwnWork, studentInput } from "./student.js";
 
 /** @import { Notices } from "./notices.js" */
@@ -20,13 +20,13 @@ const IMPORT_BYTES_MAX = 64 * 1024 * 1024;
 export async function exportWork(session) {
   const name = `${session.workName || "playground"}.labkit.json`;
   if (session.isRunning) return download(name, await session.request({ verb: "export" }));
-  const copies = session.work ? copiesOf(session.work) : [];
+  const lines = session.work ? textOf(session.work) : "";
   try {
-    const [answer] = await askEngine([{ copies, action: { verb: "export" } }]);
+    const [answer] = await askEngine([{ copies: [lines], action: { verb: "export" } }]);
     download(name, accepted(answer).text);
   } catch {
-    // The engine or the work is broken. The stored texts can be imported as they are, or repaired.
-    for (const copy of copies) download(name, copy);
+    // The engine or the work is broken. The stored lines can be imported as they are, or repaired.
+    if (lines) download(name, lines);
   }
 }
 

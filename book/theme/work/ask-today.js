@@ -8,7 +8,7 @@ import { labsWithProgress, progressOf, storeProgress } from "../book/progress.js
 import { findHost } from "../lab/host.js";
 import { askOnce } from "../lab/practice-engine.js";
 import { readSeen } from "../lab/practice-paper.js";
-import { copiesOf, keyOf, listWork, readWork } from "../lab/storage.js";
+import { keyOf, listWork, readWork, textOf } from "../lab/storage.js";
 import { addToRecord, hasUnstoredLines, readRecord, removeFromRecord } from "./record.js";
 
 /** @import { Host, Listener } from "../lab/connection" */
@@ -94,9 +94,9 @@ async function askWorker(host, heads, { drill, onProgress }) {
   /** @type {Cache["revisions"]} */
   const revisions = {};
   const works = [];
-  for (const [lab, { revision, released }] of heads) {
+  for (const [lab, { revision }] of heads) {
     revisions[lab] = revision;
-    if (revision !== covered[lab] || released) works.push(...copiesOf(await readWork(keyOf(lab))));
+    if (revision !== covered[lab]) works.push(textOf(await readWork(keyOf(lab))));
   }
   const history = { record: readRecord(), works, scores: readScores(), examResults: readExamResults() };
   const reply = await askOnce(host, { ...requestNow(drill), syllabus: await fetchSyllabus(), ...history }, onProgress);

@@ -5,7 +5,7 @@ import { stored } from "../book/page.js";
 import { labsWithProgress, progressOf } from "../book/progress.js";
 import { askEngine } from "../lab/ask-engine.js";
 import { newerRelease } from "../lab/release.js";
-import { copiesOf, keyOf, listWork, readWork } from "../lab/storage.js";
+import { keyOf, listWork, readWork, textOf } from "../lab/storage.js";
 
 /**
  * @typedef {object} LabState What the browser stores for a lab, a drill or the playground.
@@ -34,10 +34,8 @@ export async function readLabs() {
   /** @type {Map<string, LabState>} */
   const labs = new Map();
   for (const lab of new Set([...(await listWork()).keys(), ...labsWithProgress()].sort())) {
-    const [work, ...moreWork] = copiesOf(await readWork(keyOf(lab)));
     labs.set(lab, {
-      work,
-      moreWork: moreWork.length > 0 ? moreWork : undefined,
+      work: textOf(await readWork(keyOf(lab))) || undefined,
       progress: progressOf(lab) ?? undefined,
       drafts: stored(`${keyOf(lab)}:drafts`) ?? undefined,
       forbidden: stored(`${keyOf(lab)}:forbidden`) ?? undefined,

@@ -16,7 +16,7 @@ import { courseLinks } from "./next-lab.js";
 import { readRecord } from "./record.js";
 import { restore } from "./restore.js";
 import { isReviewPage } from "./review-run.js";
-import { drillsSection, latestWork, showLabs, summarizeReleased, titleOf } from "./scores.js";
+import { drillsSection, latestWork, showLabs, titleOf } from "./scores.js";
 
 /** @import { WorkerHost } from "../lab/connection" */
 
@@ -49,8 +49,6 @@ export async function mount(place) {
     const labs = await listWork().catch(() => undefined);
     problems.replaceChildren(showLabs(labs, drills, studentId(host)));
     redraw(latest, latestWork());
-    // This may have to download the engine, so the table does not wait for it.
-    if (labs) summarizeReleased(labs).then((hasNews) => hasNews && void refresh(), console.error);
   };
   const course = document.querySelector(".course");
   course?.append(drills);

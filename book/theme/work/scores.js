@@ -4,7 +4,6 @@ import { dateAndTime, plural, t } from "../book/messages.js";
 import { bookUrl, element } from "../book/page.js";
 import { labOfLink, labsWithProgress, progressOf, renderProgress } from "../book/progress.js";
 import { isDrill, questionOfReview } from "../engine/edition.js";
-import { askEngine } from "../lab/ask-engine.js";
 import { shapeOfWork } from "../lab/shapes.js";
 import { courseLinks } from "./next-lab.js";
 
@@ -12,22 +11,6 @@ import { courseLinks } from "./next-lab.js";
 /** @import { Head } from "../lab/storage.js" */
 
 const LATEST_COUNT = 4;
-
-/** What the engine has said about journals of release 0.1.0, by their text. @type {Map<string, Head["summary"]>} */
-const releasedSummaries = new Map();
-
-/** Returns whether there are new summaries. @param {Map<string, Head>} labs */
-export async function summarizeReleased(labs) {
-  const journals = [...labs.values()]
-    .flatMap(({ released }) => released ?? [])
-    .filter((text) => !releasedSummaries.has(text));
-  for (const journal of journals) releasedSummaries.set(journal, undefined);
-  const answers = await askEngine(journals.map((journal) => ({ copies: [journal], action: { verb: "summarize" } })));
-  for (const [index, answer] of answers.entries()) {
-    if ("done" in answer) releasedSummaries.set(journals[index], answer.done.summary);
-  }
-  return answers.length > 0;
-}
 
 /** @param {string} drill */
 const drillTitle = (drill) => t("Drill {number}", { number: drill.replace("drill-", "") });
@@ -98,7 +81,7 @@ function describe(head, progress, student) {
   /** @param {string} text */
   const warning = (text) => element("span", { class: "badge warning" }, text);
   if (!head) return progress ? [warning(t("Work is gone"))] : [];
-  const summary = head.released ? releasedSummaries.get(head.released) : head.summary;
+  const { summary } = head;
   const isOfOther = student && summary?.student && summary.student !== student;
   return [
     progress?.isOfLostWork ? warning(t("Score of lost work")) : "",

@@ -1,0 +1,45 @@
+// The journals that release 0.1.0 has stored in the browser. `storage.js` replaces them with lines when it reads their lab.
+//
+//   [KEY, "text"]      the journal
+//   [KEY, "receipt"]   `sending` is an earlier journal, which a class server has acknowledged only if it equals `sent`
+//   ["merged", KEY]    the journal again, if release 0.2.0 or 0.3.0 has added it to the lines
+
+import { keysIn, resultOf } from "./database.js";
+
+/** Returns the keys that may have a journal. @param {IDBObjectStore} store @param {string} prefix */
+export async function keysOfJournals(store, prefix) {
+  const keys = await keysIn(store, IDBKeyRange.bound([prefix], [`${prefix}\uffff`]));
+  return keys.map(([key]) => key);
+}
+
+/** Returns the journals that the lines lack. @param {IDBObjectStore} store @param {string} key @returns {Promise<string[]>} */
+export async function journalsIn(store, key) {
+  const journal = await resultOf(store.get([key, "text"]));
+  const merged = await resultOf(store.get(["merged", key]));
+  const { sending, sent } = (await resultOf(store.get([key, "receipt"]))) ?? {};
+  return [sending === sent ? "" : sending, journal === merged ? "" : journal].filter(Boolean);
+}
+
+/** @param {IDBObjectStore} store @param {string} key */
+export function deleteJournals(store, key) {
+  store.delete([key, "text"]);
+  store.delete([key, "receipt"]);
+  store.delete(["merged", key]);
+}
+
+/**
+ * Returns the changes that add the journals of each lab to its stored lines. Rejects if the engine cannot be started.
+ * @param {{ stored: string, journals: string[] }[]} labs @returns {Promise<import("./storage.js").Saved[]>}
+ */
+export async function convertJournals(labs) {
+  const { askEngine } = await import("./ask-engine.js");
+  const answers = await askEngine(
+    labs.map(({ stored, journals }) => ({ copies: journals, action: { verb: "merge", stored } })),
+  );
+  return answers.map((answer, index) => {
+    if ("done" in answer) return answer.done;
+    // Keep an unreadable journal unchanged as a line, because a lab reports damaged lines and offers to export them.
+    const lines = labs[index].journals.map((journal, number) => [`journal/${number}`, journal]);
+    return { changes: Object.fromEntries(lines) };
+  });
+}
