@@ -21,7 +21,7 @@ import { keyOf, listWork, readWork, textOf } from "../lab/storage.js";
  * @property {string} [record] See record.js. Without it, the engine derives what it can from the work and the scores.
  */
 
-const FORMAT = { apiVersion: "labkit.dev/v1alpha1", kind: "BrowserBackup" };
+const FORMAT = { apiVersion: "labkit.dev/v1", kind: "BrowserBackup" };
 /** The name by which the engine knows the playground. */
 const PLAYGROUND = "playground";
 /** The limit for a file, and for the content of a ZIP file. */
@@ -123,9 +123,9 @@ async function readTexts(file) {
 /** @param {string} text @returns {Backup | null} */
 function parseBackup(text) {
   try {
-    const { apiVersion, kind, student, labs, record } = JSON.parse(text);
-    const isKnown = kind === FORMAT.kind && apiVersion === FORMAT.apiVersion && typeof student === "string";
-    if (!isKnown) return null;
+    const { kind, student, labs, record } = JSON.parse(text);
+    // Ignore the version, because all released ones have the same fields, and `madeWith` marks a newer backup.
+    if (kind !== FORMAT.kind || typeof student !== "string") return null;
     // A damaged record must not cost the work beside it.
     return { student, labs: new Map(Object.entries(labs)), record: typeof record === "string" ? record : undefined };
   } catch {
