@@ -62,7 +62,7 @@ fn cluster(replicas: u8, control_plane: Value, nodes: Value) -> Value {
     })
 }
 
-/// Returns the lab of a playground. A page of an earlier release names no shape.
+/// Returns the lab of a playground. A cluster inside the text of a page names no shape.
 pub fn playground(shape: Option<Shape>) -> LabFolder {
     let shape = shape.unwrap_or(Shape::Ha);
     let mut folder = LabFolder::without_tasks(shape.lab_name(), shape.cluster());

@@ -15,7 +15,6 @@ use labkit_screen::Failure;
 use labkit_screen::layout::millis;
 use labkit_sim::{Pace, World, watch};
 use labkit_text::{Text, text};
-use labkit_work::Work;
 
 use super::Channel;
 use super::connection::serve;
@@ -92,11 +91,11 @@ impl Standalone {
         let now = self.host.machine.calendar()();
         let saved = PageWork::of(start, options.lab.name())?;
         self.secret = saved.secret(&start.computer).unwrap_or(self.secret);
+        let starts_over = start.starts_over || saved.has_only_files();
         let PageWork { work, lost, converted } = saved;
         // A class can use one lab for practice and as an exam, and the page stores both under one key.
         let work = work.part(options.lab.lab.mode().has_time_limit());
         let is_other_student = start.student.is_some() && start.student.as_deref() != work.student();
-        let starts_over = start.starts_over || is_legacy_playground(&work);
         let computer = Computer {
             id: start.computer.clone(),
             secret: Some(self.secret),
@@ -263,11 +262,6 @@ impl Standalone {
         self.host.outbox.send(&ToPage::Stopped { error, work_rejected: false });
         None
     }
-}
-
-/// Whether the work is from the playground of an earlier release. That recorded no requests, so only its files can be used.
-fn is_legacy_playground(work: &Work) -> bool {
-    work.latest().and_then(|latest| work.entry(latest.entry)).is_some_and(|entry| entry.tasks == 0)
 }
 
 /// Saves the lab now, and after every change. Never returns.

@@ -48,6 +48,12 @@ impl PageWork {
         Ok(PageWork { work, lost: file.lost, converted })
     }
 
+    /// Whether the work is from the playground of release 0.1.0, which recorded no requests.
+    pub fn has_only_files(&self) -> bool {
+        let latest = self.work.latest().and_then(|latest| self.work.entry(latest.entry));
+        latest.is_some_and(|entry| entry.tasks == 0)
+    }
+
     /// Returns the seed of the cluster's keys. Work that was converted from a journal has it under another computer.
     pub fn secret(&self, computer: &str) -> Option<u64> {
         let recorded = self.work.computer(computer).and_then(|computer| computer.secret);
