@@ -5,7 +5,7 @@ import { bookUrl, element, icon } from "../book/page.js";
 import { button, prose } from "../lab/controls.js";
 import { readPaper, secondsLeft } from "../lab/practice-paper.js";
 import { countDue } from "./days.js";
-import { courseLinks, describeLab, findNextLab } from "./next-lab.js";
+import { courseLinks, describeLab } from "./lab-table.js";
 import { describeNextReview, linkButton } from "./parts.js";
 import { hasEnded, REVIEW_URL, readRun } from "./review-run.js";
 
@@ -42,11 +42,11 @@ function meter(value, max, label) {
   return element("p", { class: "meter" }, bar, label);
 }
 
-/** @param {string | null | undefined} chosen Takes the place of the lab that was open last. */
-export function labCard(chosen) {
+/** @param {import("../lab/protocol").TodayReply | undefined} reply Nothing for a reader who has not begun. */
+export function labCard(reply) {
   const labs = courseLinks().map(describeLab);
   if (labs.length === 0) return "";
-  const next = labs.find(({ lab }) => lab === chosen) ?? findNextLab();
+  const next = reply ? labs.find(({ lab }) => lab === reply.nextLab) : labs[0];
   if (!next) {
     return card("lab", t("Labs"), {
       title: t("You have finished every lab"),

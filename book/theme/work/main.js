@@ -12,7 +12,7 @@ import { listWork } from "../lab/storage.js";
 import { chooseStudentWith, studentId, studentInput } from "../lab/student.js";
 import { unavailableNotice } from "../lab/unavailable.js";
 import { readLabs, writeBackup, zipExports } from "./backup.js";
-import { courseLinks } from "./next-lab.js";
+import { courseLinks } from "./lab-table.js";
 import { readRecord } from "./record.js";
 import { restore } from "./restore.js";
 import { isReviewPage } from "./review-run.js";

@@ -5,7 +5,7 @@ import { bookUrl, element } from "../book/page.js";
 import { labOfLink, labsWithProgress, progressOf, renderProgress } from "../book/progress.js";
 import { isDrill, questionOfReview } from "../engine/edition.js";
 import { shapeOfWork } from "../lab/shapes.js";
-import { courseLinks } from "./next-lab.js";
+import { courseLinks } from "./lab-table.js";
 
 /** @import { Host } from "../lab/connection" */
 /** @import { Head } from "../lab/storage.js" */

@@ -7,7 +7,6 @@ import { lacksEngine } from "../engine/edition.js";
 import { messageOf, redraw } from "../lab/controls.js";
 import { askToday, hasHistory, lastReply } from "./ask-today.js";
 import { examCard, failedReviewCard, labCard, reviewCard, terminalReviewCard, waitingReviewCard } from "./cards.js";
-import { courseLinks, describeLab } from "./next-lab.js";
 import { describeDownload } from "./parts.js";
 import { forgetRun, hasEnded, isReviewPage, readRun } from "./review-run.js";
 import { emptyKnowledge, knowledge } from "./topics.js";
@@ -25,12 +24,6 @@ export async function mount(place) {
   addEventListener("pageshow", ({ persisted }) => persisted && today.refresh());
   document.addEventListener("visibilitychange", () => document.hidden || today.refresh());
   await today.refresh();
-}
-
-/** The engine also knows the work in a terminal and on other computers, but not which lab was open last. @param {TodayReply} reply */
-function nextLabElsewhere({ nextLab, onDisk }) {
-  const hasBegunHere = courseLinks().some((link) => describeLab(link).progress);
-  return onDisk || !hasBegunHere ? nextLab : undefined;
 }
 
 /** Whether another try would fail too. */
@@ -67,26 +60,29 @@ class Today {
     const date = new Date().toLocaleDateString(language, { weekday: "long", month: "long", day: "numeric" });
     // The stored reply lacks whatever the reader has done since.
     this.#date.textContent = stored ? t("Updating…") : date;
-    this.#drawCards(reviewCard(stored?.review));
+    this.#drawCards(reviewCard(stored?.review), stored);
     onProgress({ loaded: 0, total: 0 });
     this.#drawKnowledge(stored);
     try {
       const reply = await askToday({ onProgress });
       if (turn !== this.#refreshes) return;
-      this.#drawCards(reviewCard(reply?.review), reply && nextLabElsewhere(reply));
+      this.#drawCards(reviewCard(reply?.review), reply);
       this.#drawKnowledge(reply);
     } catch (error) {
       const needsTerminal = await hasNoHost();
       if (turn !== this.#refreshes) return;
-      this.#drawCards(needsTerminal ? terminalReviewCard() : failedReviewCard(messageOf(error), () => this.refresh()));
+      const review = needsTerminal ? terminalReviewCard() : failedReviewCard(messageOf(error), () => this.refresh());
+      this.#drawCards(review, stored);
     }
     this.#date.textContent = date;
     this.#place.ariaBusy = null;
   }
 
-  /** @param {HTMLElement} review @param {string | null} [nextLab] */
-  #drawCards(review, nextLab) {
-    redraw(this.#cards, labCard(nextLab), review, examCard());
+  /** @param {HTMLElement} review @param {TodayReply} [reply] */
+  #drawCards(review, reply) {
+    // Only the engine knows the next lab of a reader who has begun.
+    const lab = reply || !hasHistory() ? labCard(reply) : "";
+    redraw(this.#cards, lab, review, examCard());
   }
 
   /** @param {TodayReply | undefined} reply */

@@ -4,7 +4,7 @@ import { plural, t } from "../book/messages.js";
 import { bookUrl, element } from "../book/page.js";
 import { prose } from "../lab/controls.js";
 import { dayOf, daysUntil } from "./days.js";
-import { describeLab } from "./next-lab.js";
+import { describeLab } from "./lab-table.js";
 import { sectionLink } from "./parts.js";
 
 /** @import { TodayReply } from "../lab/protocol" */

@@ -3,9 +3,9 @@
 import { plural, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { stateOfWork } from "../lab/keeping.js";
-import { hasHistory, lastReply } from "./ask-today.js";
+import { askToday, hasHistory, lastReply } from "./ask-today.js";
 import { countDue } from "./days.js";
-import { findNextLab } from "./next-lab.js";
+import { courseLinks, describeLab } from "./lab-table.js";
 import { TODAY_URL } from "./review-run.js";
 
 /** @param {HTMLElement} actions The buttons of `{{begin}}`. */
@@ -33,7 +33,11 @@ function describeReview() {
 
 /** @param {Element | null} button */
 async function offerNextLab(button) {
-  const next = findNextLab();
+  const labs = courseLinks().map(describeLab);
+  // A reader who has only answered quizzes has not downloaded the engine.
+  if (!labs.some(({ progress }) => progress)) return;
+  const reply = await askToday().catch(lastReply);
+  const next = labs.find(({ lab }) => lab === reply?.nextLab);
   if (!next || !button) return;
   const name = next.number || next.title;
   button.setAttribute("href", next.href);

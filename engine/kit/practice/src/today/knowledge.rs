@@ -23,7 +23,7 @@ pub(super) enum Subject {
 }
 
 /// The state of every subject, after all events of a student's record.
-#[derive(Clone)]
+#[derive(Debug, Clone)]
 pub(super) struct Knowledge<'a> {
     pub syllabus: &'a Syllabus,
     pub drills: Option<&'a Drills>,
@@ -143,10 +143,11 @@ impl<'a> Knowledge<'a> {
         }
     }
 
-    /// Returns the first lab that is not done. The search begins at the one that the student has worked on last.
-    pub fn next_lab(&self) -> Option<&'a Lesson> {
+    /// Returns the first lab that is not done. See [`Today::next_lab`](super::Today::next_lab).
+    pub fn next_lab(&self, opened_last: Option<&str>) -> Option<&'a Lesson> {
+        let latest = opened_last.or(self.latest_lab);
         let labs = || self.syllabus.lessons().filter(|lesson| lesson.is_lab());
-        let from_latest = labs().skip_while(|lab| Some(lab.name.as_str()) != self.latest_lab);
+        let from_latest = labs().skip_while(|lab| Some(lab.name.as_str()) != latest);
         let is_done = |lab: &Lesson| {
             self.solved.contains(&Subject::Lab(lab.name.clone())) || self.ended.contains(lab.name.as_str())
         };

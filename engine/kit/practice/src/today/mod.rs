@@ -30,8 +30,7 @@ pub use view::{ReviewView, TopicView};
 pub struct Today<'a> {
     pub review: Review<'a>,
     pub topics: Vec<Topic<'a>>,
-    /// The first lab without full points, from the one that the student has begun or finished last.
-    pub next_lab: Option<&'a Lesson>,
+    knowledge: Knowledge<'a>,
 }
 
 impl<'a> Today<'a> {
@@ -45,7 +44,13 @@ impl<'a> Today<'a> {
         Today {
             review: Review::of(&knowledge, calendar),
             topics: topics::of(&knowledge, calendar),
-            next_lab: knowledge.next_lab(),
+            knowledge,
         }
+    }
+
+    /// Returns the first lab without full points. The search begins at `opened_last`, else at the lab that the student has
+    /// begun or finished last.
+    pub fn next_lab(&self, opened_last: Option<&str>) -> Option<&'a Lesson> {
+        self.knowledge.next_lab(opened_last)
     }
 }

@@ -174,6 +174,13 @@ impl TodayRequest {
         }
     }
 
+    /// The record has only the first date of each result, but the page dates a score whenever its lab is open.
+    fn lab_opened_last(&self, syllabus: &Syllabus) -> Option<&str> {
+        let labs = self.scores.iter().filter(|(lab, _)| syllabus.lab(lab).is_some());
+        let (lab, _) = labs.max_by_key(|(_, score)| date_of(score.changed))?;
+        Some(lab)
+    }
+
     /// Answers from a record that is complete.
     pub fn answer(
         &self,
@@ -205,7 +212,7 @@ impl TodayRequest {
             kind: TodayKind::Today,
             added: String::new(),
             damaged: 0,
-            next_lab: today.next_lab.map(|lab| lab.name.clone()),
+            next_lab: today.next_lab(self.lab_opened_last(syllabus)).map(|lab| lab.name.clone()),
             review: today.review.view(self.language),
             topics: today.topics.iter().map(|topic| topic.view(self.language)).collect(),
             drills: strengths.collect(),
@@ -262,6 +269,31 @@ mod tests {
             "examResults": {"q-missed": {"isFull": false, "at": MISSED_MS}},
         });
         serde_json::from_str(&answer_today(&request.to_string(), None, 1)).unwrap()
+    }
+
+    #[test]
+    fn the_next_lab_is_the_one_opened_last_unless_it_is_done() {
+        let lessons = ["a", "b", "c"].map(
+            |name| json!({"name": name, "folder": name, "number": "1.1", "title": name, "tasks": [], "quizzes": []}),
+        );
+        let syllabus = json!({"sessions": [{"id": "one", "title": "One", "lessons": lessons}], "questions": {}});
+        let score = |points: u32, changed: i64| json!({"points": points, "pointsMax": 2, "changed": changed});
+        let mut record = String::new();
+        for (scores, expected) in [
+            (json!({}), json!("a")),
+            (json!({"a": score(1, 1), "c": score(1, 2)}), json!("c")),
+            (json!({"a": score(1, 3), "c": score(1, 2)}), json!("a")),
+            (json!({"a": score(2, 4), "c": score(1, 2)}), json!("b")),
+            (json!({"a": score(2, 4), "b": score(2, 5), "c": score(2, 6)}), Value::Null),
+        ] {
+            let request = json!({
+                "type": "today", "language": "en", "now": MISSED_MS, "utcOffsetMinutes": 0,
+                "syllabus": syllabus.to_string(), "record": record, "scores": scores,
+            });
+            let reply: Value = serde_json::from_str(&answer_today(&request.to_string(), None, 1)).unwrap();
+            assert_eq!(reply["nextLab"], expected, "{scores}");
+            record += reply["added"].as_str().unwrap();
+        }
     }
 
     #[test]

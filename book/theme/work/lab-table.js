@@ -1,6 +1,6 @@
-// The lab that the reader should open next, as the page's table of labs describes it.
+// Reads the page's table of labs.
 
-import { isDone, labOfLink, progressOf } from "../book/progress.js";
+import { labOfLink, progressOf } from "../book/progress.js";
 
 /** Returns the links of the table of labs, in the order of the course. */
 export const courseLinks = () => [...document.querySelectorAll(".course .session:not(.work-drills) li a")];
@@ -20,12 +20,4 @@ export function describeLab(link) {
     session: session.replace(/^\d+\. /, "").trim(),
     progress: progressOf(lab),
   };
-}
-
-/** Returns the lab used last, or the next unfinished one if that is done. Returns nothing if all labs are done. */
-export function findNextLab() {
-  const labs = courseLinks().map(describeLab);
-  const changes = labs.map(({ progress }) => progress?.changed || 0);
-  const latest = changes.indexOf(Math.max(...changes));
-  return [...labs.slice(latest), ...labs].find(({ progress }) => !isDone(progress));
 }
