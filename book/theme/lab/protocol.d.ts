@@ -401,10 +401,14 @@ export type TaskView = {
   text: Text;
   /** Whether the task is the current one or an earlier one. */
   begun: boolean;
+  state: TaskState;
   checks: Array<CheckView>;
   /** Set once all checks pass. */
   explanation?: Text | null;
 };
+
+/** How far the student has got with a task. In an exam, all tasks stay open. */
+export type TaskState = "open" | "stepsLeft" | "done" | "skipped";
 
 /** Has only the languages in which a value differs from English. Korean has a field of its own in the JSON. */
 export type CheckView = {

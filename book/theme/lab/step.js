@@ -24,14 +24,12 @@ export const isMissing = ({ verdict, unanswered }) => (verdict === "failed" || v
 
 /** @param {CheckResults} results @returns {Step} */
 export function stepOf(results) {
-  const { tasks, currentTask, exam } = results;
+  const { tasks, currentTask } = results;
   const index = currentTask ?? tasks.length - 1;
   const task = tasks[index];
   const isLast = index === tasks.length - 1;
-  // After a skipped task, the last one stays current although it is solved.
-  const hasPassed = !exam && (isLast ? task.checks.every(passes) : results.isWaiting === true);
-  const hasStepsLeft = hasPassed && results.missingSteps !== undefined;
-  const isDone = hasPassed && !hasStepsLeft;
+  const isDone = task.state === "done";
+  const hasStepsLeft = task.state === "stepsLeft";
   const asked = results.questions.filter(({ isOver }) => !isOver);
   // Several checks can evaluate the same answer. It is right only if all of them pass.
   const questions = [...new Set(asked.map(({ id }) => id))].map((id) => {
@@ -43,11 +41,6 @@ export function stepOf(results) {
     };
   });
   return { results, task, index, isDone, hasStepsLeft, isLast, questions };
-}
-
-/** Whether the reader has left a task unfinished. @param {Step} step @param {number} index */
-export function isSkipped({ results: { exam, tasks }, index: current }, index) {
-  return !exam && index < current && !tasks[index].checks.every(passes);
 }
 
 /** Returns the points that the reader would give up by leaving a task. @param {TaskView} task */

@@ -4,7 +4,6 @@ import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { checkList, verdictMark } from "./check-list.js";
 import { button, icon, prose, redraw } from "./controls.js";
-import { isSkipped } from "./step.js";
 import { doneTitle, mainAction, retryButton, undoButton } from "./task-actions.js";
 
 /** @import { Hints, TaskView } from "./protocol" */
@@ -86,8 +85,9 @@ export class TaskPanel {
 
   /** @param {Step} step */
   #retries(step) {
-    const buttons = step.results.tasks.map(({ id }, index) => retryButton(id, index, this.#actions));
-    return buttons.filter((_, index) => isSkipped(step, index));
+    return step.results.tasks.flatMap(({ id, state }, index) =>
+      state === "skipped" ? retryButton(id, index, this.#actions) : [],
+    );
   }
 
   /** @param {Step} step */

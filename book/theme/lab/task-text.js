@@ -4,7 +4,7 @@
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, prose } from "./controls.js";
-import { isSkipped, passes, verdictOf } from "./step.js";
+import { verdictOf } from "./step.js";
 import { retryButton } from "./task-actions.js";
 
 /** @import { TaskView } from "./protocol" */
@@ -50,7 +50,7 @@ export class TaskText {
       card.dataset.state = state;
       card.ariaCurrent = index === step.index ? "step" : null;
       status.textContent = label;
-      retry.hidden = !isSkipped(step, index);
+      retry.hidden = step.results.tasks[index].state !== "skipped";
       markChecks(card, step.results.tasks[index]);
       for (const block of [...before, ...after]) block.classList.toggle("lab-later", state === "later");
     }
@@ -138,7 +138,7 @@ function stateOf({ results: { exam, tasks }, index: current, isDone }, index) {
   if (exam?.anyOrder) return { state: "later", label: t("Not open") };
   if (index > current) return { state: "later", label: t("Not begun") };
   if (exam) return { state: "ended", label: t("Ended", { context: "task" }) };
-  if (tasks[index].checks.every(passes)) return { state: "done", label: t("Done", { context: "task" }) };
+  if (tasks[index].state === "done") return { state: "done", label: t("Done", { context: "task" }) };
   return { state: "ended", label: t("Skipped", { context: "task" }) };
 }
 

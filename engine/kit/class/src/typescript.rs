@@ -5,8 +5,7 @@ use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
 use crate::protocol::{
-    Acknowledgement, Identity, OwnGrades, Pulse, PulseRequest, Refused, RosterEffect, Wall,
-    Welcome,
+    Acknowledgement, Identity, OwnGrades, Pulse, PulseRequest, Refused, RosterEffect, Wall, Welcome,
 };
 use crate::staff::calls;
 

@@ -340,7 +340,7 @@ pub fn differs(one: &CheckResults, other: &CheckResults) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use labkit_live::protocol::replies::{CheckView, TaskView};
+    use labkit_live::protocol::replies::{CheckView, TaskState, TaskView};
     use labkit_reports::report::Verdict;
     use labkit_screen::Terminal;
     use labkit_text::Language;
@@ -386,6 +386,7 @@ mod tests {
             title: Some(text("A task")),
             text: text("Do this, then do that."),
             begun,
+            state: TaskState::Open,
             checks: vec![check("one"), check("two"), check("three")],
         };
         let mut tasks = vec![task("done", true), task("now", true), task("later", false)];

@@ -55,7 +55,8 @@ fn journal(answer: Option<&str>) -> Value {
         (snapshot["done"], snapshot["ends"]) = (json!({}), json!([null]));
         snapshot["effort"] = json!({"hints": {}, "tries": {"number": {"count": 1, "wrong": [answer]}}});
     }
-    journal["kept"]["at"] = json!(jiff::Timestamp::from_second(SECOND.fetch_add(1, Ordering::Relaxed)).unwrap());
+    journal["kept"]["at"] =
+        json!(jiff::Timestamp::from_second(SECOND.fetch_add(1, Ordering::Relaxed)).unwrap());
     journal
 }
 

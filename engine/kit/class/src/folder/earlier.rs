@@ -13,7 +13,11 @@ const GRADEBOOK: &str = ".grades";
 impl Folder {
     /// Takes over the gradebook, and gives each exam without an end the duration of its lab. `minutes_of` returns `None` for
     /// a lab that has left the course.
-    pub(crate) fn convert_earlier(&self, settings: &mut Settings, minutes_of: impl Fn(&str) -> Option<u32>) -> io::Result<()> {
+    pub(crate) fn convert_earlier(
+        &self,
+        settings: &mut Settings,
+        minutes_of: impl Fn(&str) -> Option<u32>,
+    ) -> io::Result<()> {
         for (lab, exam) in &mut settings.exams {
             let Some(minutes) = minutes_of(lab) else { continue };
             let duration = SignedDuration::from_mins(minutes.into());

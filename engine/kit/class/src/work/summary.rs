@@ -122,7 +122,8 @@ fn points_reached(work: &Work, tasks: &[Task]) -> Result<u32, WorkError> {
     for (_, entry) in work.entries().filter(|(_, entry)| entry.cause == Cause::Import) {
         let Some(task) = tasks.get(entry.tasks.saturating_sub(1)) else { continue };
         let passed = entry.moment.passed_checks()?;
-        let unfinished = task.checks.iter().filter(|check| passed.contains(&check.id)).map(|check| check.points).sum();
+        let unfinished =
+            task.checks.iter().filter(|check| passed.contains(&check.id)).map(|check| check.points).sum();
         most = most.max(entry.moment.points.saturating_add(unfinished));
     }
     Ok(most)

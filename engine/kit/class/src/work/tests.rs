@@ -275,7 +275,8 @@ fn a_check_is_progress_when_it_first_passes() {
     let mut server = Server::new();
     let mut computer = Computer::new("home");
     let mut progressed = Vec::new();
-    for (passed, points) in [(None, 0), (None, 0), (Some("a"), 9), (None, 0), (Some("a"), 9), (Some("b"), 1)] {
+    for (passed, points) in [(None, 0), (None, 0), (Some("a"), 9), (None, 0), (Some("a"), 9), (Some("b"), 1)]
+    {
         computer.journal.snapshot["passed"] = json!(passed.as_slice());
         computer.run("put x 1", points);
         computer.send(&mut server);

@@ -6,7 +6,7 @@ use labkit_reports::report::{CheckReport, Verdict};
 use labkit_text::{Text, text};
 
 use super::{LiveLab, tasks};
-use crate::protocol::replies::{CheckView, ShownValues, TaskView};
+use crate::protocol::replies::{CheckView, ShownValues, TaskState, TaskView};
 use crate::readme::{Folds, Part};
 use crate::session::in_place::untried;
 
@@ -36,6 +36,7 @@ pub(super) fn task_view(live: &LiveLab, task: &Task, reports: &[CheckReport], be
         title: task.title.clone(),
         text: tasks::from_page(live, Folds::Closed, Part::Task(&task.id)),
         begun,
+        state: TaskState::Open,
         explanation: if is_solved { task.explanation.clone() } else { None },
         checks: results()
             .map(|(check, report)| check_in_task(live, task, check, report, &disclosure))

@@ -95,6 +95,7 @@ async fn results(live: &LiveLab, new_task: NewTask) -> CheckResults {
         lost: Vec::new(),
         cluster,
     }
+    .with_task_states(current)
 }
 
 fn setback_view(live: &LiveLab, Setback { text, at_ms }: Setback) -> SetbackView {

@@ -276,7 +276,8 @@ mod tests {
         let lessons = ["a", "b", "c"].map(
             |name| json!({"name": name, "folder": name, "number": "1.1", "title": name, "tasks": [], "quizzes": []}),
         );
-        let syllabus = json!({"sessions": [{"id": "one", "title": "One", "lessons": lessons}], "questions": {}});
+        let syllabus =
+            json!({"sessions": [{"id": "one", "title": "One", "lessons": lessons}], "questions": {}});
         let score = |points: u32, changed: i64| json!({"points": points, "pointsMax": 2, "changed": changed});
         let mut record = String::new();
         for (scores, expected) in [

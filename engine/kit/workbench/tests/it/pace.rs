@@ -3,7 +3,7 @@
 use labkit_live::protocol::requests;
 use labkit_live::session::TaskPace;
 use labkit_replay::{GradeOptions, grade};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::browser::Page;
 use crate::laptop::{Laptop, run};
@@ -59,6 +59,22 @@ fn a_setup_waits_until_the_student_opens_its_task() {
     check_points(&mut laptop, 31);
     laptop.check("labkit undo", &["Undid: labkit next"]);
     laptop.check("etcdctl get c; labkit check", &["c early", "This task is done"]);
+}
+
+#[test]
+fn the_results_say_which_tasks_are_done_or_skipped() {
+    laptop().in_world(async |lab| {
+        for (script, expected) in [
+            ("true", ["open", "open", "open"]),
+            (FIRST, ["done", "open", "open"]),
+            ("labkit next; labkit next --skip", ["done", "skipped", "open"]),
+        ] {
+            run(lab, script, None).await;
+            let results: Value = run(lab, "labkit check --json", None).await.parse().unwrap();
+            let states = [0, 1, 2].map(|index| results["tasks"][index]["state"].as_str().unwrap());
+            assert_eq!(states, expected, "{script}");
+        }
+    });
 }
 
 #[test]

@@ -17,7 +17,7 @@ pub use history::{
 };
 pub use tasks::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, Lesson, Question, QuestionOutline, QuizOptionView,
-    QuizView, RealClusterView, SetbackView, ShownValues, TaskText, TaskView, TrialView, Trials,
+    QuizView, RealClusterView, SetbackView, ShownValues, TaskState, TaskText, TaskView, TrialView, Trials,
 };
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -108,6 +108,21 @@ impl CheckResults {
         self.is_waiting || self.is_last_task_solved()
     }
 
+    /// Sets the states of the task with the index `current`, and of those before it.
+    pub(crate) fn with_task_states(mut self, current: usize) -> CheckResults {
+        if !self.mode().shows_results() {
+            return self;
+        }
+        for task in &mut self.tasks[..current] {
+            task.state = if task.is_solved() { TaskState::Done } else { TaskState::Skipped };
+        }
+        if self.has_task_ended() {
+            self.tasks[current].state =
+                if self.missing_steps.is_empty() { TaskState::Done } else { TaskState::StepsLeft };
+        }
+        self
+    }
+
     /// Whether a check waits for a question that has no tries left.
     pub fn is_out_of_tries(&self, check: &CheckView) -> bool {
         let Some(id) = &check.question else { return false };
@@ -150,10 +165,21 @@ pub struct TaskView {
     pub text: Text,
     /// Whether the task is the current one or an earlier one.
     pub begun: bool,
+    pub state: TaskState,
     pub checks: Vec<CheckView>,
     /// Set once all checks pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Text>,
+}
+
+/// How far the student has got with a task. In an exam, all tasks stay open.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum TaskState {
+    Open,
+    StepsLeft,
+    Done,
+    Skipped,
 }
 
 impl TaskView {
