@@ -3,10 +3,10 @@
 import { language, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { readRecord } from "../work/record.js";
+import { askOnce } from "./ask-engine.js";
 import { formatDuration } from "./clock.js";
 import { button, messageOf } from "./controls.js";
 import { linkToView, placeLabel } from "./practice-controls.js";
-import { askOnce } from "./practice-engine.js";
 import { beginExam, earlierResults, isTimeUp, readPaper, secondsLeft } from "./practice-paper.js";
 
 /** @import { Host } from "./connection" */

@@ -3,9 +3,10 @@
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { recordProgress } from "../book/progress.js";
+import { askOnce } from "./ask-engine.js";
 import { verdictMark } from "./check-list.js";
 import { messageOf } from "./controls.js";
-import { askAboutQuestion, askOnce } from "./practice-engine.js";
+import { askAboutQuestion } from "./practice-engine.js";
 import { changePaper, noteSeen } from "./practice-paper.js";
 import { resultRow } from "./practice-result.js";
 
