@@ -16,7 +16,6 @@ import { addToRecord, hasUnstoredLines, readRecord, removeFromRecord } from "./r
 
 /**
  * @typedef {object} Cache
- * @property {number} format
  * @property {TodayReply} reply
  * @property {Record<string, number>} revisions Those of the work that the record already covers, by lab.
  * @property {number} recordLength A shorter record has lost lines, so it no longer covers that work.
@@ -24,8 +23,6 @@ import { addToRecord, hasUnstoredLines, readRecord, removeFromRecord } from "./r
  * @typedef {{ drill?: TodayRequest["drill"], onProgress?: Listener["onProgress"] }} Options
  */
 
-/** Raise this if the page can no longer show the replies of earlier releases. */
-const CACHE_FORMAT = 1;
 const CACHE_KEY = `${keyOf(null)}:today:${bookUrl.pathname}`;
 /** The page goes on without the class server after this time. */
 const CLASS_PATIENCE_MS = 3000;
@@ -36,7 +33,7 @@ function readCache() {
     const cache = JSON.parse(stored(CACHE_KEY) ?? "");
     const { topics, drills, review } = cache.reply;
     const isWhole = [topics, drills, review.items, review.waiting].every(Array.isArray) && cache.revisions;
-    return cache.format === CACHE_FORMAT && isWhole ? cache : undefined;
+    return isWhole ? cache : undefined;
   } catch {
     return undefined;
   }
@@ -108,7 +105,7 @@ async function askWorker(host, heads, { drill, onProgress }) {
 /** @param {TodayReply} reply @param {Cache["revisions"]} revisions */
 function writeCache(reply, revisions) {
   /** @type {Cache} */
-  const cache = { format: CACHE_FORMAT, reply: { ...reply, added: "" }, revisions, recordLength: readRecord().length };
+  const cache = { reply: { ...reply, added: "" }, revisions, recordLength: readRecord().length };
   store(CACHE_KEY, JSON.stringify(cache));
 }
 
