@@ -233,7 +233,7 @@ impl Server {
     fn parse<T: DeserializeOwned>(&self, reply: Response<Vec<u8>>) -> Result<T, Failure> {
         let reply = self.require_success(reply)?;
         serde_json::from_slice(reply.body()).map_err(|error| {
-            // A later release only adds fields, so JSON that does not fit is from an earlier one.
+            // Blame an earlier release for JSON that does not fit, because the next one keeps the fields.
             if !error.is_data() {
                 return self.not_a_class_server(reply.status());
             }

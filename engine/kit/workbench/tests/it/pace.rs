@@ -70,7 +70,7 @@ fn the_results_say_which_tasks_are_done_or_skipped() {
             ("labkit next; labkit next --skip", ["done", "skipped", "open"]),
         ] {
             run(lab, script, None).await;
-            let results: Value = run(lab, "labkit check --json", None).await.parse().unwrap();
+            let results: Value = run(lab, "labkit check --json 2>/dev/null", None).await.parse().unwrap();
             let states = [0, 1, 2].map(|index| results["tasks"][index]["state"].as_str().unwrap());
             assert_eq!(states, expected, "{script}");
         }
