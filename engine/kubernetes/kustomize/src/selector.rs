@@ -52,7 +52,7 @@ impl Selector {
 
 fn pattern(text: &str) -> Result<Regex> {
     let anchored = if text.is_empty() { String::new() } else { format!("^(?:{text})$") };
-    Regex::new(&anchored).map_err(|_| invalid!("error parsing regexp: `{anchored}`"))
+    labkit_go_regex::compile(&anchored).map_err(|error| invalid!("{error}"))
 }
 
 pub(crate) fn texts(map: &Value) -> BTreeMap<String, String> {

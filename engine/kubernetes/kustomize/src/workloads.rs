@@ -1,7 +1,6 @@
 //! The fields `replicas` and `images`. Counterparts: `filters/replicacount`, `filters/imagetag`.
 
 use labkit_api::json::items_mut;
-use regex::Regex;
 use serde_json::Value;
 
 use crate::error::{Result, invalid};
@@ -38,9 +37,8 @@ pub(crate) fn set_image(resources: &mut [Resource], image: &Image, usage: &mut U
     usage.add_transformation()?;
     // The name is a regular expression. An invalid one matches nothing.
     let version = "[a-zA-Z0-9_.{}-]*";
-    let Ok(pattern) = Regex::new(&format!("^{}(:{version})?(@sha256:{version})?$", image.name)) else {
-        return Ok(());
-    };
+    let pattern = format!("^{}(:{version})?(@sha256:{version})?$", image.name);
+    let Ok(pattern) = labkit_go_regex::compile(&pattern) else { return Ok(()) };
     for resource in resources.iter_mut().filter(|resource| resource.kind() != "CustomResourceDefinition") {
         let mut fields = Vec::new();
         find_images(&mut resource.value, &mut fields);

@@ -5,7 +5,7 @@ use cel::IdedExpr;
 use cel::common::ast::{CallExpr, Expr, LiteralValue};
 
 use super::issues::Issue;
-use crate::library::{patterns, time};
+use crate::library::time;
 
 pub(super) fn text(node: &IdedExpr) -> Option<&str> {
     match &node.expr {
@@ -24,7 +24,7 @@ pub(super) fn check_call(node: &IdedExpr, call: &CallExpr) -> Option<Issue> {
     let is_valid = match function {
         "duration" => time::parse_duration(constant).is_some(),
         "timestamp" => time::parse_timestamp(constant).is_some_and(|value| time::in_range(value).is_ok()),
-        "matches" => patterns::is_valid(constant),
+        "matches" => labkit_go_regex::is_valid(constant),
         _ => true,
     };
     (!is_valid).then(|| Issue { id: argument.id, message: format!("invalid {function} argument") })

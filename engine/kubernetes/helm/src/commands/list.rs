@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use labkit_flags::{Flag, Kind};
 use labkit_gaps::Gap;
 use labkit_text::text;
-use regex::Regex;
 use serde_json::{Value, json};
 
 use super::{Command, flags, run, table};
@@ -79,7 +78,7 @@ fn select(helm: &Helm, mut releases: Vec<Release>) -> Result<Vec<Release>> {
         let latest: BTreeMap<_, _> = releases.into_iter().map(|release| (key(&release), release)).collect();
         releases = latest.into_values().collect();
     }
-    let filter = Regex::new(helm.flag("filter")).map_err(|cause| error!("error parsing regexp: {cause}"))?;
+    let filter = labkit_go_regex::compile(helm.flag("filter")).map_err(|cause| error!("{cause}"))?;
     releases.retain(|release| {
         let has_status = statuses.is_empty()
             || statuses.iter().any(|status| release.status().to_string().starts_with(status));

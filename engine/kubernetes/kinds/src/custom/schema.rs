@@ -5,11 +5,8 @@
 use std::collections::BTreeMap;
 
 use labkit_api::json::{items_of, string_list};
-use regex::{Regex, RegexBuilder};
+use regex::Regex;
 use serde_json::Value;
-
-/// Maximum memory of one compiled pattern, in bytes.
-const PATTERN_BYTES_MAX: usize = 1 << 20;
 
 /// Fields that every object has without a schema for them.
 pub(crate) const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
@@ -77,7 +74,7 @@ pub(crate) struct ValueValidation {
 #[derive(Debug)]
 pub(crate) struct Pattern {
     pub text: String,
-    pub regex: Result<Regex, String>,
+    pub regex: Result<Regex, labkit_go_regex::Error>,
 }
 
 /// An entry of `x-kubernetes-validations`.
@@ -164,7 +161,8 @@ impl ValueValidation {
         ValueValidation {
             required: string_list(value, "required"),
             enumeration: items_of(value.get("enum")).to_vec(),
-            pattern: pattern.map(Pattern::new),
+            pattern: pattern
+                .map(|text| Pattern { text: text.to_owned(), regex: labkit_go_regex::compile(text) }),
             minimum: number("minimum"),
             maximum: number("maximum"),
             is_minimum_exclusive: flag("exclusiveMinimum"),
@@ -177,18 +175,6 @@ impl ValueValidation {
             properties_min: count("minProperties"),
             properties_max: count("maxProperties"),
         }
-    }
-}
-
-impl Pattern {
-    pub fn new(text: &str) -> Pattern {
-        let built = RegexBuilder::new(text).size_limit(PATTERN_BYTES_MAX).nest_limit(250).build();
-        let regex = built.map_err(|error| {
-            let why = error.to_string();
-            let last = why.lines().last().unwrap_or_default().trim_start_matches("error: ").to_owned();
-            format!("error parsing regexp: {last}: `{text}`")
-        });
-        Pattern { text: text.to_owned(), regex }
     }
 }
 

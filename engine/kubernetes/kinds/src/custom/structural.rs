@@ -5,7 +5,6 @@ use labkit_api::StatusCause;
 use labkit_api::json::{flag, list, text};
 use serde_json::{Map, Value, json};
 
-use super::schema::Pattern;
 use crate::validation::field;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -183,9 +182,7 @@ fn value_validation(
         nested(not, false, &format!("{path}.not"), errors);
     }
     let pattern = text(schema, "pattern");
-    if !pattern.is_empty()
-        && let Err(why) = Pattern::new(pattern).regex
-    {
+    if let Err(why) = labkit_go_regex::compile(pattern) {
         let detail = format!("must be a valid regular expression, but isn't: {why}");
         errors.push(field::invalid(format!("{path}.pattern"), pattern, &detail));
     }

@@ -432,6 +432,24 @@ mod tests {
     }
 
     #[test]
+    fn patterns_have_the_syntax_of_go() {
+        for (pattern, accepted, refused) in [
+            (r"^[\w-.]+$", "a-b.c", "a/b"),
+            ("^{{.+}}$", "{{ name }}", "{name}"),
+            (r"^\w+$", "apple", "사과"),
+        ] {
+            let schema = json!({"type": "string", "pattern": pattern});
+            let root = json!({"type": "object", "properties": {"spec": schema}});
+            let errors = crate::custom::structural::validate(&root, "schema");
+            assert!(errors.is_empty(), "{errors:?}");
+            check(schema.clone(), json!(accepted), &[]);
+            let message =
+                format!("spec: Invalid value: \"{refused}\": spec in body should match '{pattern}'");
+            check(schema, json!(refused), &[&message]);
+        }
+    }
+
+    #[test]
     fn type_errors_match_upstream() {
         check(
             json!({"type": "integer"}),

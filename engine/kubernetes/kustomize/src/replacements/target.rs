@@ -1,7 +1,6 @@
 //! Writes a replacement's value into the fields at a path. Counterpart: `PathMatcher` of kyaml.
 
 use labkit_api::yaml_scalar;
-use regex::Regex;
 use serde_json::{Value, json};
 
 use super::embedded::Embedded;
@@ -97,8 +96,8 @@ impl Writer<'_> {
         pattern: &str,
         rest: &[Step],
     ) -> Result {
-        let regex = Regex::new(pattern)
-            .map_err(|_| invalid!("error parsing regexp: `{pattern}`").during(self.not_found))?;
+        let regex =
+            labkit_go_regex::compile(pattern).map_err(|error| invalid!("{error}").during(self.not_found))?;
         let is_selected = |item: &Value| {
             path::compared(item, field).is_some_and(|found| regex.is_match(&scalar_text(found)))
         };

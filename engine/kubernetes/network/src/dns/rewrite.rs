@@ -102,7 +102,7 @@ fn absolute(name: &str) -> String {
 }
 
 fn regex(pattern: &str) -> Result<Regex, String> {
-    Regex::new(pattern).map_err(|_| format!("invalid regex matching pattern: {pattern}"))
+    labkit_go_regex::compile(pattern).map_err(|_| format!("invalid regex matching pattern: {pattern}"))
 }
 
 /// Replaces `{1}`, `{2}` and so on in a template by the groups that match in the name.

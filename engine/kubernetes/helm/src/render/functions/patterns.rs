@@ -1,14 +1,11 @@
 //! Functions for regular expressions, and the patterns for file names.
 
 use labkit_kubectl::formats::go_template::Data;
-use regex::{Regex, RegexBuilder};
+use regex::Regex;
 
 use super::Parameter::{Int, Text};
 use super::lists::ITEM_BYTES;
 use super::{Arguments, Function, Outcome, checked_size, function, text_list};
-
-/// Maximum size of a compiled expression.
-const REGEX_BYTES_MAX: usize = 1 << 20;
 
 pub(super) const FUNCTIONS: &[Function] = &[
     function("regexMatch", &[Text, Text], |given| {
@@ -37,41 +34,7 @@ pub(super) const FUNCTIONS: &[Function] = &[
 ];
 
 fn compile(pattern: &str) -> Result<Regex, String> {
-    let built = RegexBuilder::new(&from_go(pattern)).size_limit(REGEX_BYTES_MAX).build();
-    built.map_err(|cause| format!("error parsing regexp: {cause}"))
-}
-
-/// In Go, `\w`, `\d` and `\s` are ASCII, and a brace that begins no count stands for itself.
-fn from_go(pattern: &str) -> String {
-    let mut translated = String::new();
-    let mut letters = pattern.char_indices();
-    while let Some((place, letter)) = letters.next() {
-        match letter {
-            '\\' => match letters.next().map(|(_, escaped)| escaped) {
-                Some(class @ ('w' | 'd' | 's' | 'W' | 'D' | 'S')) => translated += &ascii_class(class),
-                // The braces of `\p{Greek}` and `\x{41}` belong to the escape.
-                Some(escaped @ ('p' | 'P' | 'x')) => {
-                    translated.extend(['\\', escaped]);
-                    translated.extend(letters.next().map(|(_, next)| next));
-                }
-                escaped => translated.extend(['\\'].into_iter().chain(escaped)),
-            },
-            '{' if !pattern[place + 1..].starts_with(|next: char| next.is_ascii_digit()) => {
-                translated += "\\{"
-            }
-            _ => translated.push(letter),
-        }
-    }
-    translated
-}
-
-fn ascii_class(class: char) -> String {
-    let name = match class.to_ascii_lowercase() {
-        'w' => "word",
-        'd' => "digit",
-        _ => "space",
-    };
-    format!("[[:{}{name}:]]", if class.is_uppercase() { "^" } else { "" })
+    labkit_go_regex::compile(pattern).map_err(|error| error.to_string())
 }
 
 /// Compiles the first argument, if a result with this many bytes for each match in the second one is not too large.

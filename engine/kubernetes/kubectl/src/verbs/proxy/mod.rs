@@ -66,7 +66,7 @@ async fn filters(kubectl: &Kubectl) -> Result<Vec<Vec<Regex>>> {
     let compile = |(flag, _): &(&str, bool)| {
         let patterns = kubectl.flags.string(flag).split(',');
         patterns
-            .map(|text| Regex::new(text).map_err(|_| error!("--{flag}: error parsing regexp: {text}")))
+            .map(|text| labkit_go_regex::compile(text).map_err(|cause| error!("--{flag}: {cause}")))
             .collect()
     };
     FILTERS.iter().map(compile).collect()

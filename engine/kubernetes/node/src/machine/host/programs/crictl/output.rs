@@ -25,7 +25,7 @@ pub(super) fn age(since: Timestamp, now: Timestamp) -> String {
 
 /// Returns the regular expression of an option. Without the option, it matches everything.
 pub(super) fn pattern(options: &CommandLine, name: &str) -> Result<Regex, ProgramError> {
-    Regex::new(options.value(name).unwrap_or_default())
+    labkit_go_regex::compile(options.value(name).unwrap_or_default())
         .or_else(|_| failure(1, format!("--{name} needs a regular expression")))
 }
 
