@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use super::interpreter::{ASSIGNED_MAX, FIELDS_MAX, Interpreter, SUBSEP, TEXT_MAX};
-use super::parser::Expression;
+use super::parser::{Arithmetic, Expression, Operator};
 use super::value::Value;
 
 impl Interpreter {
@@ -47,20 +47,20 @@ impl Interpreter {
             }
             Expression::Not(inner) => (!self.value(inner)?.is_true()).into(),
             Expression::Minus(inner) => Value::Number(-self.value(inner)?.number()),
-            Expression::Binary(operator, left, right) => self.binary(operator, left, right)?,
-            Expression::Assign(target, operator, value) => {
+            Expression::Group(inner) => self.value(inner)?,
+            Expression::Binary(operator, left, right) => self.binary(*operator, left, right)?,
+            Expression::Assign(target, operation, value) => {
                 let mut value = self.value(value)?;
-                if !operator.is_empty() {
-                    let before = self.value(target)?.number();
-                    value = Value::Number(arithmetic(operator, before, value.number())?);
+                if let Some(operation) = *operation {
+                    value = arithmetic(operation, self.value(target)?.number(), value.number())?;
                 }
                 self.set(target, value.clone())?;
                 value
             }
-            Expression::Increment(target, step, returns_before) => {
+            Expression::PostIncrement(target, step) => {
                 let before = self.value(target)?.number();
                 self.set(target, Value::Number(before + step))?;
-                Value::Number(if *returns_before { before } else { before + step })
+                Value::Number(before)
             }
             Expression::In(index, array) => {
                 let key = self.key(index)?;
@@ -74,45 +74,25 @@ impl Interpreter {
         })
     }
 
-    pub(super) fn binary(
-        &mut self,
-        operator: &str,
-        left: &Expression,
-        right: &Expression,
-    ) -> Result<Value, String> {
-        if matches!(operator, "&&" | "||") {
-            let first = self.value(left)?.is_true();
-            let is_decided = first == (operator == "||");
-            return Ok(if is_decided { first.into() } else { self.value(right)?.is_true().into() });
-        }
+    fn binary(&mut self, operator: Operator, left: &Expression, right: &Expression) -> Result<Value, String> {
         let left = self.value(left)?;
-        if matches!(operator, "~" | "!~") {
-            let pattern = self.pattern(right)?;
-            return Ok((pattern.is_match(left.text().as_bytes()) == (operator == "~")).into());
-        }
-        let right = self.value(right)?;
-        if operator.is_empty() {
-            let text = left.text() + &right.text();
-            return if text.len() > TEXT_MAX {
-                Err("a text is too long".to_owned())
-            } else {
-                Ok(Value::Text(text))
-            };
-        }
-        let holds: fn(Ordering) -> bool = match operator {
-            "<" => Ordering::is_lt,
-            "<=" => Ordering::is_le,
-            "==" => Ordering::is_eq,
-            "!=" => Ordering::is_ne,
-            ">" => Ordering::is_gt,
-            ">=" => Ordering::is_ge,
-            operator => return arithmetic(operator, left.number(), right.number()).map(Value::Number),
-        };
-        Ok(match (left.as_number(), right.as_number()) {
-            (Some(left), Some(right)) => left.partial_cmp(&right).is_some_and(holds),
-            _ => holds(left.text().cmp(&right.text())),
-        }
-        .into())
+        Ok(match operator {
+            Operator::Or => (left.is_true() || self.value(right)?.is_true()).into(),
+            Operator::And => (left.is_true() && self.value(right)?.is_true()).into(),
+            Operator::Matches => self.pattern(right)?.is_match(left.text().as_bytes()).into(),
+            Operator::DoesNotMatch => (!self.pattern(right)?.is_match(left.text().as_bytes())).into(),
+            Operator::Compare(holds) => compare(&left, &self.value(right)?).is_some_and(holds).into(),
+            Operator::Concatenate => {
+                let text = left.text() + &self.value(right)?.text();
+                if text.len() > TEXT_MAX {
+                    return Err("a text is too long".to_owned());
+                }
+                Value::Text(text)
+            }
+            Operator::Arithmetic(operation) => {
+                arithmetic(operation, left.number(), self.value(right)?.number())?
+            }
+        })
     }
 
     pub(super) fn set(&mut self, target: &Expression, value: Value) -> Result<(), String> {
@@ -181,14 +161,24 @@ impl Interpreter {
     }
 }
 
-fn arithmetic(operator: &str, left: f64, right: f64) -> Result<f64, String> {
-    Ok(match operator {
-        "+" => left + right,
-        "-" => left - right,
-        "*" => left * right,
-        "/" | "%" if right == 0.0 => return Err("division by zero".to_owned()),
-        "/" => left / right,
-        "%" => left % right,
-        _ => left.powf(right),
-    })
+/// Compares two values as numbers if both are numbers, and otherwise as texts.
+fn compare(left: &Value, right: &Value) -> Option<Ordering> {
+    match (left.as_number(), right.as_number()) {
+        (Some(left), Some(right)) => left.partial_cmp(&right),
+        _ => Some(left.text().cmp(&right.text())),
+    }
+}
+
+fn arithmetic(operation: Arithmetic, left: f64, right: f64) -> Result<Value, String> {
+    Ok(Value::Number(match operation {
+        Arithmetic::Add => left + right,
+        Arithmetic::Subtract => left - right,
+        Arithmetic::Multiply => left * right,
+        Arithmetic::Divide | Arithmetic::Remainder if right == 0.0 => {
+            return Err("division by zero".to_owned());
+        }
+        Arithmetic::Divide => left / right,
+        Arithmetic::Remainder => left % right,
+        Arithmetic::Power => left.powf(right),
+    }))
 }

@@ -1,5 +1,7 @@
 //! Parses awk programs.
 
+use std::cmp::Ordering;
+
 use labkit_gaps::Gap;
 use regex::bytes::Regex;
 
@@ -55,14 +57,37 @@ pub(super) enum Expression {
     Field(Box<Expression>),
     Not(Box<Expression>),
     Minus(Box<Expression>),
-    Binary(&'static str, Box<Expression>, Box<Expression>),
-    /// Variable, operator of an assignment such as `+`, or `""` for a plain one, and the value.
-    Assign(Box<Expression>, &'static str, Box<Expression>),
-    /// The variable, the amount to add, and whether the result is the old value (`i++`).
-    Increment(Box<Expression>, f64, bool),
+    Binary(Operator, Box<Expression>, Box<Expression>),
+    /// The target, the operation of an assignment such as `+=`, and the value.
+    Assign(Box<Expression>, Option<Arithmetic>, Box<Expression>),
+    /// `i++` and `i--`: the target, and the amount to add. The result is the old value.
+    PostIncrement(Box<Expression>, f64),
+    /// A variable or an element in parentheses, which cannot be assigned.
+    Group(Box<Expression>),
     In(Vec<Expression>, String),
     Choice(Box<Expression>, Box<Expression>, Box<Expression>),
     Call(String, Vec<Expression>),
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Operator {
+    Or,
+    And,
+    Matches,
+    DoesNotMatch,
+    Compare(fn(Ordering) -> bool),
+    Concatenate,
+    Arithmetic(Arithmetic),
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Arithmetic {
+    Add,
+    Subtract,
+    Multiply,
+    Divide,
+    Remainder,
+    Power,
 }
 
 pub(super) type Parsed<T> = Result<T, String>;
@@ -228,10 +253,7 @@ impl Parser {
             }
             "for" => self.for_loop()?,
             "delete" => {
-                let Some(Token::Name(array)) = self.peek().cloned() else {
-                    return Err(self.unexpected("expected an array"));
-                };
-                self.at += 1;
+                let array = self.array()?;
                 let index = if self.take("[") { self.list("]")? } else { Vec::new() };
                 Statement::Delete(array, index)
             }
@@ -309,6 +331,14 @@ impl Parser {
             return Err(Gap::feature("a redirection within awk").message());
         }
         Ok(operands)
+    }
+
+    pub(super) fn array(&mut self) -> Parsed<String> {
+        let Some(Token::Name(array)) = self.peek().cloned() else {
+            return Err(self.unexpected("expected an array"));
+        };
+        self.at += 1;
+        Ok(array)
     }
 
     /// Parses expressions up to the closing operator.
