@@ -1,6 +1,7 @@
 //! `kubectl rollout status`.
 
-use labkit_api::json::Json;
+use labkit_api::ObjectMeta;
+use serde::Deserialize;
 use serde_json::Value;
 
 use super::revisions::deployment_revision;
@@ -36,6 +37,57 @@ enum Progress {
 
 use Progress::{Done, Waiting};
 
+/// The fields of the three kinds that show their progress. The types of `k8s-openapi` would also parse the Pod template.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Rollout {
+    metadata: ObjectMeta,
+    spec: Spec,
+    status: Status,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Spec {
+    replicas: i64,
+    update_strategy: UpdateStrategy,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct UpdateStrategy {
+    r#type: String,
+    rolling_update: Option<RollingUpdate>,
+}
+
+#[derive(Deserialize)]
+struct RollingUpdate {
+    partition: Option<i64>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Status {
+    observed_generation: i64,
+    conditions: Vec<Condition>,
+    replicas: i64,
+    updated_replicas: i64,
+    ready_replicas: i64,
+    available_replicas: i64,
+    current_replicas: i64,
+    current_revision: String,
+    update_revision: String,
+    desired_number_scheduled: i64,
+    updated_number_scheduled: i64,
+    number_available: i64,
+}
+
+#[derive(Deserialize)]
+struct Condition {
+    #[serde(default)]
+    reason: String,
+}
+
 async fn status(kubectl: &Kubectl) -> Result {
     let follow_one = |item| async move {
         let result = kubectl.within(kubectl.flags.duration("timeout"), follow(kubectl, item)).await;
@@ -67,79 +119,75 @@ fn progress(workload: Workload, object: &Value, revision: i64) -> Result<Progres
             "desired revision ({revision}) is different from the running revision ({running})"
         ));
     }
-    if workload != Workload::Deployment && object["spec"]["updateStrategy"]["type"] != "RollingUpdate" {
+    let rollout = Rollout::deserialize(object).map_err(|cause| error!("failed to convert: {cause}"))?;
+    if workload != Workload::Deployment && rollout.spec.update_strategy.r#type != "RollingUpdate" {
         return Err("rollout status is only available for RollingUpdate strategy type".into());
     }
-    let is_observed =
-        object["metadata"]["generation"].integer() <= object["status"]["observedGeneration"].integer();
+    let is_observed = rollout.metadata.generation <= rollout.status.observed_generation;
     let unobserved = |kind: &str| Waiting(format!("Waiting for {kind} spec update to be observed..."));
     Ok(match workload {
-        Workload::Deployment if is_observed => of_deployment(object)?,
-        Workload::DaemonSet if is_observed => of_daemon_set(object),
-        Workload::StatefulSet if is_observed => of_stateful_set(object),
+        Workload::Deployment if is_observed => of_deployment(rollout)?,
+        Workload::DaemonSet if is_observed => of_daemon_set(rollout),
+        Workload::StatefulSet if is_observed => of_stateful_set(rollout),
         Workload::Deployment => unobserved("deployment"),
         Workload::DaemonSet => unobserved("daemon set"),
         Workload::StatefulSet => unobserved("statefulset"),
     })
 }
 
-fn of_deployment(deployment: &Value) -> Result<Progress> {
-    let (name, status, desired) =
-        (deployment.name(), &deployment["status"], deployment["spec"]["replicas"].integer());
-    if status["conditions"].items().iter().any(|condition| condition["reason"] == "ProgressDeadlineExceeded")
-    {
+fn of_deployment(Rollout { metadata, spec, status }: Rollout) -> Result<Progress> {
+    let name = metadata.name;
+    if status.conditions.iter().any(|condition| condition.reason == "ProgressDeadlineExceeded") {
         return Err(error!("deployment {name:?} exceeded its progress deadline"));
     }
-    let [all, updated, available] =
-        ["replicas", "updatedReplicas", "availableReplicas"].map(|field| status[field].integer());
-    let reason = if updated < desired {
-        format!("{updated} out of {desired} new replicas have been updated")
-    } else if updated < all {
-        format!("{} old replicas are pending termination", all - updated)
-    } else if available < updated {
-        format!("{available} of {updated} updated replicas are available")
+    let updated = status.updated_replicas;
+    let reason = if updated < spec.replicas {
+        format!("{updated} out of {} new replicas have been updated", spec.replicas)
+    } else if updated < status.replicas {
+        format!("{} old replicas are pending termination", status.replicas - updated)
+    } else if status.available_replicas < updated {
+        format!("{} of {updated} updated replicas are available", status.available_replicas)
     } else {
         return Ok(Done(format!("deployment {name:?} successfully rolled out")));
     };
     Ok(Waiting(format!("Waiting for deployment {name:?} rollout to finish: {reason}...")))
 }
 
-fn of_daemon_set(set: &Value) -> Progress {
-    let fields = ["desiredNumberScheduled", "updatedNumberScheduled", "numberAvailable"];
-    let (name, [desired, updated, available]) =
-        (set.name(), fields.map(|field| set["status"][field].integer()));
-    let reason = if updated < desired {
-        format!("{updated} out of {desired} new pods have been updated")
-    } else if available < desired {
-        format!("{available} of {desired} updated pods are available")
+fn of_daemon_set(Rollout { metadata, status, .. }: Rollout) -> Progress {
+    let name = metadata.name;
+    let desired = status.desired_number_scheduled;
+    let reason = if status.updated_number_scheduled < desired {
+        format!("{} out of {desired} new pods have been updated", status.updated_number_scheduled)
+    } else if status.number_available < desired {
+        format!("{} of {desired} updated pods are available", status.number_available)
     } else {
         return Done(format!("daemon set {name:?} successfully rolled out"));
     };
     Waiting(format!("Waiting for daemon set {name:?} rollout to finish: {reason}..."))
 }
 
-fn of_stateful_set(set: &Value) -> Progress {
-    let (status, desired) = (&set["status"], set["spec"]["replicas"].integer());
-    let [ready, updated, current] =
-        ["readyReplicas", "updatedReplicas", "currentReplicas"].map(|field| status[field].integer());
-    let (rolling, revision) =
-        (&set["spec"]["updateStrategy"]["rollingUpdate"], status["updateRevision"].text());
-    let to_update = desired - rolling["partition"].integer();
-    if ready < desired {
-        Waiting(format!("Waiting for {} pods to be ready...", desired - ready))
-    } else if !rolling["partition"].is_null() && updated < to_update {
-        Waiting(format!(
-            "Waiting for partitioned roll out to finish: {updated} out of {to_update} new pods have been updated..."
-        ))
-    } else if !rolling.is_null() {
-        Done(format!("partitioned roll out complete: {updated} new pods have been updated..."))
-    } else if status["currentRevision"] != revision {
-        Waiting(format!(
-            "waiting for statefulset rolling update to complete {updated} pods at revision {revision}..."
-        ))
-    } else {
-        Done(format!("statefulset rolling update complete {current} pods at revision {revision}..."))
+fn of_stateful_set(Rollout { spec, status, .. }: Rollout) -> Progress {
+    let updated = status.updated_replicas;
+    let revision = status.update_revision;
+    if status.ready_replicas < spec.replicas {
+        return Waiting(format!("Waiting for {} pods to be ready...", spec.replicas - status.ready_replicas));
     }
+    if let Some(rolling_update) = spec.update_strategy.rolling_update {
+        let to_update = rolling_update.partition.map_or(0, |partition| spec.replicas - partition);
+        if updated < to_update {
+            return Waiting(format!(
+                "Waiting for partitioned roll out to finish: {updated} out of {to_update} new pods have been updated..."
+            ));
+        }
+        return Done(format!("partitioned roll out complete: {updated} new pods have been updated..."));
+    }
+    if status.current_revision != revision {
+        return Waiting(format!(
+            "waiting for statefulset rolling update to complete {updated} pods at revision {revision}..."
+        ));
+    }
+    let current = status.current_replicas;
+    Done(format!("statefulset rolling update complete {current} pods at revision {revision}..."))
 }
 
 #[cfg(test)]
