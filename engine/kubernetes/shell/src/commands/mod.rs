@@ -1,7 +1,8 @@
 //! The commands of the shell, and [`COMMANDS`], their list. Most are tools, which implement [`Program`]. The others use
 //! the state of a shell or start processes.
 //!
-//! - `lookup`: finds a command by its name. `usage`, `long_options`: the arguments that a command accepts.
+//! - `lookup`: finds a command by its name.
+//! - `usage`: the arguments that a command accepts.
 
 mod archive;
 mod awk;
@@ -22,7 +23,6 @@ mod jobs;
 mod jq;
 mod lines;
 mod listing;
-mod long_options;
 mod lookup;
 mod network;
 mod ownership;
@@ -76,7 +76,7 @@ macro_rules! tool {
     }};
 }
 
-/// All commands, sorted by name. A command without `options` parses its arguments itself.
+/// All commands, sorted by name. A command without `usage` parses its arguments itself.
 pub(crate) static COMMANDS: &[Command] = &[
     builtin(".", CONTROL),
     builtin(":", CONTROL),
@@ -84,139 +84,173 @@ pub(crate) static COMMANDS: &[Command] = &[
     both("[[", CONDITION),
     builtin("alias", CONTROL),
     in_bin("ash", SHELL),
-    in_bin("awk", tool!(awk::run)).options("+F:f:v:", "[PROGRAM] [FILE]..."),
-    in_bin("base64", tool!(text::encode)).options("diw:", "[FILE]"),
-    in_bin("basename", tool!(text::basename)).options("", "FILE [SUFFIX]"),
+    in_bin("awk", tool!(awk::run))
+        .usage("+ -F|--field-separator= -f|--file= -v|--assign= [PROGRAM] [FILE]..."),
+    in_bin("base64", tool!(text::encode)).usage("-d|--decode -i|--ignore-garbage -w|--wrap= [FILE]"),
+    in_bin("basename", tool!(text::basename)).usage("FILE [SUFFIX]"),
     builtin("bg", BASH),
     builtin("bind", BASH),
     builtin("break", CONTROL),
-    in_bin("cat", tool!(text::cat)).options("AETnv", "[FILE]..."),
-    builtin("cd", CONTROL).options("", "[DIRECTORY]"),
-    in_bin("chgrp", tool!(ownership::change_owner)).options("Rfh", "GROUP FILE..."),
-    in_bin("chmod", tool!(ownership::change_mode)).options("Rf", "MODE[,MODE]... FILE..."),
-    in_bin("chown", tool!(ownership::change_owner)).options("Rfh", "USER[:[GRP]] FILE..."),
-    in_bin("clear", tool!(screen::clear)).options("", ""),
-    in_bin("column", tool!(table::column)).options("o:s:t", "[FILE]..."),
+    in_bin("cat", tool!(text::cat))
+        .usage("-A|--show-all -E|--show-ends -T|--show-tabs -n|--number -v|--show-nonprinting [FILE]..."),
+    builtin("cd", CONTROL).usage("[DIRECTORY]"),
+    in_bin("chgrp", tool!(ownership::change_owner)).usage("-R|--recursive -f -h GROUP FILE..."),
+    in_bin("chmod", tool!(ownership::change_mode)).usage("-R|--recursive -f MODE[,MODE]... FILE..."),
+    in_bin("chown", tool!(ownership::change_owner)).usage("-R|--recursive -f -h USER[:[GRP]] FILE..."),
+    in_bin("clear", tool!(screen::clear)).usage(""),
+    in_bin("column", tool!(table::column))
+        .usage("-o|--output-separator= -s|--separator= -t|--table [FILE]..."),
     builtin("command", CONTROL),
     builtin("compgen", BASH),
     builtin("complete", BASH),
     builtin("continue", CONTROL),
-    in_bin("cp", tool!(file_system::copy)).options("afinprRv", "SOURCE... DEST"),
+    in_bin("cp", tool!(file_system::copy)).usage(
+        "-a|--archive -f|--force -i|--interactive -n|--no-clobber -p -r|--recursive -R -v|--verbose \
+         SOURCE... DEST",
+    ),
     in_bin("curl", tool!(network::curl::run)),
-    in_bin("cut", tool!(lines::cut)).options("b:c:d:f:s", "[FILE]..."),
-    in_bin("date", tool!(date::run)).options("I::Rd:s:u", "[+FMT]"),
+    in_bin("cut", tool!(lines::cut)).usage(
+        "-b|--bytes= -c|--characters= -d|--delimiter= -f|--fields= -s|--only-delimited --complement \
+         --output-delimiter= [FILE]...",
+    ),
+    in_bin("date", tool!(date::run))
+        .usage("-I|--iso-8601[=] -R|--rfc-email -d|--date= -s= -u|--universal|--utc --rfc-3339= [+FMT]"),
     in_bin("dd", tool!(dd::run)),
     builtin("declare", BASH),
-    in_bin("df", tool!(disk_usage::df)).options("Thkm", "[FILESYSTEM]..."),
-    in_bin("diff", tool!(diff::run)).options("U:qsu", "FILE1 FILE2"),
+    in_bin("df", tool!(disk_usage::df)).usage("-T|--print-type -h|--human-readable -k -m [FILESYSTEM]..."),
+    in_bin("diff", tool!(diff::run))
+        .usage("-U= -q|--brief -s|--report-identical-files -u --unified[=] FILE1 FILE2"),
     in_bin("dig", tool!(network::dig::run)),
-    in_bin("dirname", tool!(text::dirname)).options("", "FILENAME"),
+    in_bin("dirname", tool!(text::dirname)).usage("FILENAME"),
     builtin("dirs", BASH),
-    builtin("disown", JOBS).options("a", "[JOB]..."),
-    in_bin("du", tool!(disk_usage::du)).options("acd:hkms", "[FILE]..."),
+    builtin("disown", JOBS).usage("-a [JOB]..."),
+    in_bin("du", tool!(disk_usage::du))
+        .usage("-a|--all -c|--total -d|--max-depth= -h|--human-readable -k -m -s|--summarize [FILE]..."),
     both("echo", tool!(text::echo)),
     grep("egrep"),
-    in_bin("env", SYSTEM).options("+iu:", "[NAME=VALUE]... [PROG ARGS]"),
+    in_bin("env", SYSTEM).usage("+ -i|--ignore-environment -u|--unset= [NAME=VALUE]... [PROG ARGS]"),
     builtin("eval", CONTROL),
     builtin("exec", CONTROL),
     builtin("exit", CONTROL),
-    builtin("export", VARIABLES).options("np", "[NAME[=VALUE]]..."),
+    builtin("export", VARIABLES).usage("-n -p [NAME[=VALUE]]..."),
     in_bin("expr", tool!(expr::run)),
     both("false", tool!(text::fail)),
-    builtin("fg", JOBS).options("", "[JOB]"),
+    builtin("fg", JOBS).usage("[JOB]"),
     grep("fgrep"),
     in_bin("find", FIND),
-    in_bin("getent", tool!(network::getent::run)).options("", "hosts NAME..."),
+    in_bin("getent", tool!(network::getent::run)).usage("hosts NAME..."),
     builtin("getopts", BASH),
     grep("grep"),
-    in_bin("gunzip", tool!(gzip::run)).options("cfk", "[FILE]..."),
-    in_bin("gzip", tool!(gzip::run)).options("19cdfkn", "[FILE]..."),
-    builtin("hash", CONTROL).options("r", ""),
-    in_bin("head", tool!(lines::head)).options("c:n:q", "[FILE]..."),
-    in_bin("hexdump", tool!(hexdump::run)).options("C", "[FILE]..."),
-    builtin("history", tool!(screen::history)).options("c", "[COUNT]"),
-    in_bin("hostname", SYSTEM).options("Ifis", ""),
-    in_bin("id", SYSTEM).options("Ggnu", ""),
+    in_bin("gunzip", tool!(gzip::run)).usage("-c|--stdout -f|--force -k|--keep [FILE]..."),
+    in_bin("gzip", tool!(gzip::run))
+        .usage("-1|--fast -9|--best -c|--stdout -d|--decompress -f|--force -k|--keep -n|--no-name [FILE]..."),
+    builtin("hash", CONTROL).usage("-r"),
+    in_bin("head", tool!(lines::head)).usage("-c|--bytes= -n|--lines= -q|--quiet [FILE]..."),
+    in_bin("hexdump", tool!(hexdump::run)).usage("-C [FILE]..."),
+    builtin("history", tool!(screen::history)).usage("-c [COUNT]"),
+    in_bin("hostname", SYSTEM).usage("-I|--all-ip-addresses -f|--fqdn -i|--ip-address -s|--short"),
+    in_bin("id", SYSTEM).usage("-G|--groups -g|--group -n|--name -u|--user"),
     in_bin("ip", tool!(network::ip::run)),
-    builtin("jobs", JOBS).options("lpr", "[JOB]..."),
+    builtin("jobs", JOBS).usage("-l -p -r [JOB]..."),
     both("kill", PROCESS),
-    in_bin("less", PAGER).options("FINRSi", "[FILE]..."),
+    in_bin("less", PAGER).usage("-F -I -N -R -S -i [FILE]..."),
     builtin("let", BASH),
-    in_bin("ln", tool!(file_system::link)).options("fns", "TARGET... LINK|DIR"),
+    in_bin("ln", tool!(file_system::link))
+        .usage("-f|--force -n|--no-dereference -s|--symbolic TARGET... LINK|DIR"),
     builtin("local", VARIABLES),
-    in_bin("ls", tool!(listing::list)).options("1AFLRSadhlnrt", "[FILE]..."),
-    builtin("mapfile", BASH).options("t", "[ARRAY]"),
-    in_bin("mkdir", tool!(file_system::make_directories)).options("m:p", "DIRECTORY..."),
-    in_bin("mktemp", tool!(file_system::make_temporary)).options("dp:t", "[TEMPLATE]"),
-    in_bin("more", PAGER).options("", "[FILE]..."),
-    in_bin("mount", SYSTEM).options("t:", ""),
-    in_bin("mv", tool!(file_system::rename)).options("finv", "SOURCE... DEST"),
+    in_bin("ls", tool!(listing::list)).usage(
+        "-1 -A|--almost-all -F -L -R|--recursive -S -a|--all -d|--directory -h|--human-readable -l -n \
+         -r|--reverse -t [FILE]...",
+    ),
+    builtin("mapfile", BASH).usage("-t [ARRAY]"),
+    in_bin("mkdir", tool!(file_system::make_directories)).usage("-m|--mode= -p|--parents DIRECTORY..."),
+    in_bin("mktemp", tool!(file_system::make_temporary)).usage("-d -p= -t [TEMPLATE]"),
+    in_bin("more", PAGER).usage("[FILE]..."),
+    in_bin("mount", SYSTEM).usage("-t="),
+    in_bin("mv", tool!(file_system::rename))
+        .usage("-f|--force -i|--interactive -n|--no-clobber -v|--verbose SOURCE... DEST"),
     in_bin("nc", tool!(network::nc::run)),
-    in_bin("nproc", SYSTEM).options("", ""),
+    in_bin("nproc", SYSTEM).usage(""),
     in_bin("nslookup", tool!(network::nslookup::run)),
-    in_bin("paste", tool!(table::paste)).options("d:s", "[FILE]..."),
+    in_bin("paste", tool!(table::paste)).usage("-d|--delimiters= -s|--serial [FILE]..."),
     in_bin("ping", tool!(network::ping::run)),
     builtin("popd", BASH),
-    in_bin("printenv", SYSTEM).options("", "[VARIABLE]..."),
+    in_bin("printenv", SYSTEM).usage("[VARIABLE]..."),
     both("printf", tool!(printf::printf)),
     // busybox also accepts these options and ignores them.
-    in_bin("ps", PROCESS).options("Aadefluwx", ""),
+    in_bin("ps", PROCESS).usage("-A -a -d -e -f -l -u -w -x"),
     builtin("pushd", BASH),
-    both("pwd", SYSTEM).options("LP", ""),
-    builtin("read", VARIABLES).options("a:p:rst:", "[NAME]..."),
-    builtin("readarray", BASH).options("t", "[ARRAY]"),
-    in_bin("readlink", tool!(file_system::read_link)).options("f", "FILE"),
+    both("pwd", SYSTEM).usage("-L -P"),
+    builtin("read", VARIABLES).usage("-a= -p= -r -s -t= [NAME]..."),
+    builtin("readarray", BASH).usage("-t [ARRAY]"),
+    in_bin("readlink", tool!(file_system::read_link)).usage("-f|--canonicalize FILE"),
     builtin("readonly", BASH),
     builtin("return", CONTROL),
-    in_bin("rev", tool!(reorder::reverse)).options("", "[FILE]..."),
-    in_bin("rm", tool!(file_system::remove_files)).options("Rfr", "FILE..."),
-    in_bin("rmdir", tool!(file_system::remove_directories)).options("", "DIRECTORY..."),
-    in_bin("sed", tool!(sed::run)).options("Ee:f:i::nr", "SCRIPT/-e SCRIPT... [FILE]..."),
-    in_bin("seq", tool!(text::seq)).options("s:w", "[FIRST [INC]] LAST"),
+    in_bin("rev", tool!(reorder::reverse)).usage("[FILE]..."),
+    in_bin("rm", tool!(file_system::remove_files)).usage("-R -f|--force -r|--recursive FILE..."),
+    in_bin("rmdir", tool!(file_system::remove_directories)).usage("DIRECTORY..."),
+    in_bin("sed", tool!(sed::run)).usage(
+        "-E|--regexp-extended -e|--expression= -f|--file= -i|--in-place[=] -n|--quiet|--silent -r SCRIPT/-e \
+         SCRIPT... [FILE]...",
+    ),
+    in_bin("seq", tool!(text::seq)).usage("-s|--separator= -w|--equal-width [FIRST [INC]] LAST"),
     builtin("set", VARIABLES),
     in_bin("sh", SHELL),
-    in_bin("sha1sum", tool!(checksum::run)).options("c", "[FILE]..."),
-    in_bin("sha256sum", tool!(checksum::run)).options("c", "[FILE]..."),
-    in_bin("sha512sum", tool!(checksum::run)).options("c", "[FILE]..."),
-    in_bin("shasum", tool!(checksum::run)).options("a:c", "[FILE]..."),
+    in_bin("sha1sum", tool!(checksum::run)).usage("-c|--check --quiet --status [FILE]..."),
+    in_bin("sha256sum", tool!(checksum::run)).usage("-c|--check --quiet --status [FILE]..."),
+    in_bin("sha512sum", tool!(checksum::run)).usage("-c|--check --quiet --status [FILE]..."),
+    in_bin("shasum", tool!(checksum::run)).usage("-a|--algorithm= -c|--check --quiet --status [FILE]..."),
     builtin("shift", VARIABLES),
     builtin("shopt", BASH),
-    in_bin("shuf", tool!(reorder::shuffle)).options("ei:n:", "[FILE | -e ARG...]"),
-    in_bin("sleep", PROCESS).options("", "[N]..."),
-    in_bin("sort", tool!(sort::run)).options("Vbfhk:no:rst:u", "[FILE]..."),
+    in_bin("shuf", tool!(reorder::shuffle))
+        .usage("-e|--echo -i|--input-range= -n|--head-count= [FILE | -e ARG...]"),
+    in_bin("sleep", PROCESS).usage("[N]..."),
+    in_bin("sort", tool!(sort::run)).usage(
+        "-V|--version-sort -b|--ignore-leading-blanks -f|--ignore-case -h|--human-numeric-sort -k|--key= \
+         -n|--numeric-sort -o|--output= -r|--reverse -s|--stable -t|--field-separator= -u|--unique \
+         [FILE]...",
+    ),
     builtin("source", CONTROL),
-    in_bin("stat", tool!(listing::print_status)).options("Lc:f", "FILE..."),
-    in_bin("strings", tool!(strings::run)).options("a", "[FILE]..."),
-    in_bin("sysctl", tool!(sysctl::run)).options("aenqw", "[KEY[=VALUE]]..."),
-    in_bin("tac", tool!(reorder::reverse_lines)).options("", "[FILE]..."),
-    in_bin("tail", tool!(lines::tail)).options("Fc:fn:q", "[FILE]..."),
+    in_bin("stat", tool!(listing::print_status)).usage("-L|--dereference -c|--format= -f FILE..."),
+    in_bin("strings", tool!(strings::run)).usage("-a [FILE]..."),
+    in_bin("sysctl", tool!(sysctl::run)).usage("-a|--all -e -n|--values -q -w|--write [KEY[=VALUE]]..."),
+    in_bin("tac", tool!(reorder::reverse_lines)).usage("[FILE]..."),
+    in_bin("tail", tool!(lines::tail)).usage("-F -c|--bytes= -f|--follow -n|--lines= -q|--quiet [FILE]..."),
     in_bin("tar", tool!(archive::run)),
-    in_bin("tee", tool!(text::tee)).options("ai", "[FILE]..."),
+    in_bin("tee", tool!(text::tee)).usage("-a|--append -i [FILE]..."),
     both("test", tool!(test::run)),
-    in_bin("timeout", PROCESS).options("+s:", "SECS PROG ARGS"),
-    in_bin("touch", tool!(file_system::touch)).options("c", "FILE..."),
-    in_bin("tr", tool!(translate::translate)).options("cds", "STRING1 [STRING2]"),
+    in_bin("timeout", PROCESS).usage("+ -s|--signal= SECS PROG ARGS"),
+    in_bin("touch", tool!(file_system::touch)).usage("-c FILE..."),
+    in_bin("tr", tool!(translate::translate))
+        .usage("-c|--complement -d|--delete -s|--squeeze-repeats STRING1 [STRING2]"),
     builtin("trap", PROCESS),
     both("true", tool!(text::succeed)),
-    in_bin("tty", SYSTEM).options("s", ""),
+    in_bin("tty", SYSTEM).usage("-s"),
     builtin("type", CONTROL),
     builtin("typeset", BASH),
     builtin("ulimit", CONTROL),
-    builtin("umask", UMASK).options("S", "[MODE]"),
+    builtin("umask", UMASK).usage("-S [MODE]"),
     builtin("unalias", CONTROL),
-    in_bin("uname", SYSTEM).options("amnorsv", ""),
-    in_bin("uniq", tool!(lines::unique)).options("cdiu", "[FILE]"),
-    builtin("unset", VARIABLES).options("fv", "[NAME]..."),
+    in_bin("uname", SYSTEM).usage(
+        "-a|--all -m|--machine -n|--nodename -o|--operating-system -r|--kernel-release -s|--kernel-name \
+         -v|--kernel-version",
+    ),
+    in_bin("uniq", tool!(lines::unique))
+        .usage("-c|--count -d|--repeated -i|--ignore-case -u|--unique [FILE]"),
+    builtin("unset", VARIABLES).usage("-f -v [NAME]..."),
     builtin("wait", PROCESS),
-    in_bin("watch", tool!(screen::watch)).options("+dn:t", "PROG ARGS"),
-    in_bin("wc", tool!(lines::count)).options("clmw", "[FILE]..."),
+    in_bin("watch", tool!(screen::watch)).usage("+ -d|--differences -n|--interval= -t|--no-title PROG ARGS"),
+    in_bin("wc", tool!(lines::count)).usage("-c|--bytes -l|--lines -m|--chars -w|--words [FILE]..."),
     in_bin("wget", tool!(network::wget::run)),
-    in_bin("whereis", SYSTEM).options("b", "COMMAND..."),
-    in_bin("which", SYSTEM).options("a", "COMMAND..."),
-    in_bin("whoami", SYSTEM).options("", ""),
-    in_bin("xargs", XARGS).options("+0I:L:P:d:n:rt", "[PROG ARGS]"),
+    in_bin("whereis", SYSTEM).usage("-b COMMAND..."),
+    in_bin("which", SYSTEM).usage("-a COMMAND..."),
+    in_bin("whoami", SYSTEM).usage(""),
+    in_bin("xargs", XARGS).usage(
+        "+ -0|--null -I= -L= -P|--max-procs= -d|--delimiter= -n|--max-args= -r|--no-run-if-empty \
+         -t|--verbose [PROG ARGS]",
+    ),
     in_bin("yes", tool!(text::yes)),
-    in_bin("zcat", tool!(gzip::run)).options("", "[FILE]..."),
+    in_bin("zcat", tool!(gzip::run)).usage("[FILE]..."),
 ];
 
 const BASH: Run = Run::InShell(|name, call| bash::run(name, call).map_ok(Flow::Next).boxed());
@@ -261,13 +295,19 @@ const fn in_bin(name: &'static str, run: Run) -> Command {
 }
 
 const fn grep(name: &'static str) -> Command {
-    in_bin(name, tool!(grep::run))
-        .options("A:B:C:EFHILRace:f:hilm:noqrsvwx", "PATTERN/-e PATTERN... [FILE]...")
+    in_bin(name, tool!(grep::run)).usage(
+        "-A|--after-context= -B|--before-context= -C|--context= -E|--extended-regexp -F|--fixed-strings \
+         -H|--with-filename -I -L|--files-without-match -R -a|--text -c|--count -e|--regexp= -f|--file= \
+         -h|--no-filename -i|--ignore-case -l|--files-with-matches -m|--max-count= -n|--line-number \
+         -o|--only-matching -q|--quiet|--silent -r|--recursive -s|--no-messages -v|--invert-match \
+         -w|--word-regexp -x|--line-regexp --color[=] --colour[=] --exclude= --exclude-dir= --include= \
+         --line-buffered PATTERN/-e PATTERN... [FILE]...",
+    )
 }
 
 impl Command {
-    const fn options(self, letters: &'static str, operands: &'static str) -> Command {
-        Command { usage: Some(Usage { name: self.name, letters, operands }), ..self }
+    const fn usage(self, synopsis: &'static str) -> Command {
+        Command { usage: Some(Usage { name: self.name, synopsis }), ..self }
     }
 
     /// Runs the command. A program has a shell of its own.

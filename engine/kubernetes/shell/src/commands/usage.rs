@@ -2,41 +2,59 @@
 
 use labkit_gaps::Gap;
 
-use super::long_options;
-use crate::options::{OptionSpec, Options, Word};
+use crate::options::{Options, Word};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Usage {
     pub name: &'static str,
-    /// Letters as for `getopt`: `:` follows an option with a value, and `::` one that may have a value attached. With a
-    /// leading `+`, the first operand ends the options.
-    pub letters: &'static str,
-    /// The synopsis. Unless it has `...` or `ARGS`, the tool accepts at most one operand for each of its words.
-    pub operands: &'static str,
+    /// The options and then the operands, as in a manual page: `-a -q|--quiet|--silent -w|--wrap= --color[=] [FILE]...`.
+    /// `=` follows an option with a value, and `[=]` one that may have a value attached. With a leading `+`, as in
+    /// `getopt`, the first operand ends the options.
+    pub synopsis: &'static str,
+}
+
+/// One spelling of an option: its letter, or one of its long names.
+struct Spelling {
+    /// Empty if the option has no letter.
+    letter: &'static str,
+    /// Empty for the letter itself.
+    name: &'static str,
+    value: Value,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Value {
+    None,
+    Required,
+    Optional,
 }
 
 impl Usage {
-    fn specs(self) -> impl Iterator<Item = OptionSpec> {
-        let letters = self.letters.match_indices(|letter: char| letter.is_ascii_alphanumeric());
-        letters.map(move |(_, letter)| (letter, "", self.colons(letter) == 1))
+    fn words(self) -> impl Iterator<Item = &'static str> {
+        self.synopsis.trim_start_matches('+').split_whitespace()
     }
 
-    fn colons(self, letter: &str) -> usize {
-        let rest = self.letters.bytes().skip_while(|own| letter.as_bytes() != [*own]).skip(1);
-        rest.take_while(|byte| *byte == b':').count()
-    }
-
-    /// Returns the letter, the name and the number of colons of each long option.
-    fn long_options(self) -> impl Iterator<Item = (&'static str, &'static str, usize)> {
-        long_options::of(self.name).split_whitespace().map(move |option| match option.split_once('=') {
-            Some((name, letter)) => (letter, name, self.colons(letter)),
-            None => ("", option.trim_end_matches(':'), option.matches(':').count()),
+    fn spellings(self) -> impl Iterator<Item = Spelling> {
+        self.words().take_while(|word| word.starts_with('-')).flat_map(|option| {
+            let (words, value) = match (option.strip_suffix('='), option.strip_suffix("[=]")) {
+                (Some(words), _) => (words, Value::Required),
+                (_, Some(words)) => (words, Value::Optional),
+                _ => (option, Value::None),
+            };
+            let letter = if words.starts_with("--") { "" } else { &words[1..2] };
+            let names = words.split('|').map(|word| word.strip_prefix("--").unwrap_or(""));
+            names.map(move |name| Spelling { letter, name, value })
         })
     }
 
+    fn operands(self) -> Vec<&'static str> {
+        self.words().skip_while(|word| word.starts_with('-')).collect()
+    }
+
+    /// Unless the synopsis has `...` or `ARGS`, the tool accepts at most one operand for each word.
     pub fn operands_max(self) -> Option<usize> {
-        let is_open = self.operands.contains("...") || self.operands.contains("ARGS");
-        (!is_open).then(|| self.operands.split_whitespace().count())
+        let is_open = self.synopsis.contains("...") || self.synopsis.contains("ARGS");
+        (!is_open).then(|| self.operands().len())
     }
 
     /// Returns the exit code for invalid arguments. For some tools, 1 is a regular result.
@@ -61,21 +79,19 @@ impl Usage {
             ("chmod", Word::Letters(mode)) if mode.chars().all(|letter| "rwx".contains(letter)) => {
                 Word::Operand
             }
-            (_, Word::Operand) if self.letters.starts_with('+') => Word::LastOperands,
+            (_, Word::Operand) if self.synopsis.starts_with('+') => Word::LastOperands,
             (_, word) => word,
         };
-        let long = self.long_options().map(|(letter, name, colons)| (letter, name, colons == 1));
-        let specs: Vec<OptionSpec> = self.specs().chain(long).collect();
-        let optional = self.long_options().filter(|option| option.2 == 2).map(|option| option.1);
-        let letters = self.specs().map(|spec| spec.0).filter(|letter| self.colons(letter) == 2);
-        let options = Options::parse_with_optional(
-            self.name,
-            &specs,
-            &Vec::from_iter(optional.chain(letters)),
-            arguments,
-            classify,
-        )
-        .map_err(|error| error.getopt_message())?;
+        let mut specs = Vec::new();
+        let mut optional = Vec::new();
+        for Spelling { letter, name, value } in self.spellings() {
+            specs.push((letter, name, value == Value::Required));
+            if value == Value::Optional {
+                optional.push(if name.is_empty() { letter } else { name });
+            }
+        }
+        let options = Options::parse_with_optional(self.name, &specs, &optional, arguments, classify)
+            .map_err(|error| error.getopt_message())?;
         match self.operands_max().and_then(|max| options.operands.get(max)) {
             Some(surplus) => {
                 Gap::Operand { program: self.name.to_owned(), operand: surplus.clone() }.report();
@@ -87,20 +103,34 @@ impl Usage {
 
     /// Returns the text of `--help`.
     pub fn help(self) -> String {
-        let long = self.long_options().map(|(letter, name, colons)| {
+        let mut long: Vec<Spelling> = self.spellings().filter(|spelling| !spelling.name.is_empty()).collect();
+        long.sort_by_key(|spelling| spelling.name);
+        let mut help = self.text() + "\n";
+        for Spelling { letter, name, value } in long {
             let letter = if letter.is_empty() { String::new() } else { format!("-{letter},") };
-            format!("  {letter:<3} --{name}{}\n", ["", "=VALUE", "[=VALUE]"][colons])
-        });
-        format!("{}\n{}", self.text(), long.collect::<String>())
+            let value = match value {
+                Value::None => "",
+                Value::Required => "=VALUE",
+                Value::Optional => "[=VALUE]",
+            };
+            help += &format!("  {letter:<3} --{name}{value}\n");
+        }
+        help
     }
 
     /// Returns what busybox prints after the message about an invalid option.
     pub fn text(self) -> String {
-        let flags: String = self.specs().filter(|spec| !spec.2).map(|spec| spec.0).collect();
+        let mut flags = String::new();
+        let mut values = String::new();
+        for Spelling { letter, value, .. } in self.spellings().filter(|spelling| spelling.name.is_empty()) {
+            if value == Value::Required {
+                values += &format!(" [-{letter} VALUE]");
+            } else {
+                flags += letter;
+            }
+        }
         let flags = if flags.is_empty() { flags } else { format!(" [-{flags}]") };
-        let values: String =
-            self.specs().filter(|spec| spec.2).map(|spec| format!(" [-{} VALUE]", spec.0)).collect();
-        format!("Usage: {}{flags}{values} {}", self.name, self.operands).trim_end().to_owned()
+        format!("Usage: {}{flags}{values} {}", self.name, self.operands().join(" ")).trim_end().to_owned()
     }
 }
 
@@ -117,11 +147,10 @@ mod tests {
     fn check(command: &str, arguments: &str, expected: Result<(&str, &str), &str>) {
         let arguments: Vec<String> = arguments.split_whitespace().map(str::to_owned).collect();
         let shown = usage(command).parse(&arguments).map(|options| {
-            let given = |(letter, ..): OptionSpec| Some(format!("{letter}{}", options.value(letter)?));
-            (
-                usage(command).specs().filter_map(given).collect::<Vec<_>>().join(" "),
-                options.operands.join(" "),
-            )
+            let letters = usage(command).spellings().filter(|spelling| spelling.name.is_empty());
+            let given = letters
+                .filter_map(|Spelling { letter, .. }| Some(format!("{letter}{}", options.value(letter)?)));
+            (given.collect::<Vec<_>>().join(" "), options.operands.join(" "))
         });
         let shown = shown.as_ref().map(|(given, rest)| (given.as_str(), rest.as_str()));
         assert_eq!(shown.map_err(String::as_str), expected);
@@ -148,10 +177,26 @@ mod tests {
     }
 
     #[test]
-    fn each_long_option_names_a_letter_of_its_tool() {
+    fn a_long_option_stands_for_its_letter() {
+        check("base64", "--wrap 0 --decode file", Ok(("d w0", "file")));
+        check("sed", "--silent --in-place=.bak p file", Ok(("i.bak n", "p file")));
+        check("sed", "--quiet --in-place p file", Ok(("i n", "p file")));
+    }
+
+    #[test]
+    fn help_lists_the_long_options_by_name() {
+        let expected = "Usage: diff [-qsu] [-U VALUE] FILE1 FILE2\n  -q, --brief\n  -s, --report-identical-files\n      \
+            --unified[=VALUE]\n";
+        assert_eq!(usage("diff").help(), expected);
+    }
+
+    #[test]
+    fn all_declarations_have_the_notation() {
+        let name = "--[a-z0-9-]+";
+        let notation = regex::Regex::new(&format!(r"^(-\w(\|{name})*|{name})(=|\[=\])?$")).unwrap();
         for usage in COMMANDS.iter().filter_map(|command| command.usage) {
-            for (letter, name, _) in usage.long_options() {
-                assert!(usage.letters.contains(letter), "{} --{name}", usage.name);
+            for option in usage.words().take_while(|word| word.starts_with('-')) {
+                assert!(notation.is_match(option), "{} {option}", usage.name);
             }
         }
     }
