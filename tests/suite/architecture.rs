@@ -18,6 +18,7 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("edition", &[]),
             ("sim", &["edition"]),
             ("flags", &["sim"]),
+            ("go-regex", &[]),
             ("text", &[]),
             ("translations", &["text"]),
             ("gaps", &["sim", "text"]),

@@ -21,7 +21,7 @@ static PART: LazyLock<Regex> = LazyLock::new(|| {
 /// An item of a class: a set, a character or a range. A set starts no range, so the dash in `[\w-.]` is a character.
 static ITEM: LazyLock<Regex> = LazyLock::new(|| {
     let pattern = r"(?sx) \\[dDsSwW] | \\[pP] (?: \{[^}]* \}? | . ) | \[:\^?[a-z]+:\]
-        | (?<low> \\?. ) - (?<high> \\?. ) | \\?.";
+        | (?<low> \\. | [^\\] ) - (?<high> \\?. ) | \\?.";
     Regex::new(pattern).expect("the pattern is valid")
 });
 
@@ -122,6 +122,7 @@ mod tests {
         (r"^[\pL-_\p{N}-.]+$", "é-_1.", "/"),
         (r"^[^\W_]$", "a", "_"),
         (r"^[a-c-e-]+$", "b-e", "d"),
+        (r"^[\-a-c]+$", "-b", "d"),
         (r"^[+--]+$", "+,-", "."),
         (r"^[--/]+$", "-./", ","),
         (r"^[가-힣\x41-\x43]+$", "사과B", "D"),

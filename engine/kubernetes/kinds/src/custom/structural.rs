@@ -182,7 +182,9 @@ fn value_validation(
         nested(not, false, &format!("{path}.not"), errors);
     }
     let pattern = text(schema, "pattern");
-    if let Err(why) = labkit_go_regex::compile(pattern) {
+    if !pattern.is_empty()
+        && let Err(why) = labkit_go_regex::compile(pattern)
+    {
         let detail = format!("must be a valid regular expression, but isn't: {why}");
         errors.push(field::invalid(format!("{path}.pattern"), pattern, &detail));
     }
