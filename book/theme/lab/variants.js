@@ -4,10 +4,10 @@
 /** The text of each node as the book has it. After a reset with another ID, the values are different. */
 const originals = new WeakMap();
 
-/** @param {import("./session.js").Session} session */
-export function showVariants(session) {
-  // A lab that an older labkit has started does not know the request.
-  session.on("started", () => session.lab && session.request({ verb: "placeholders" }).then(fillIn, () => {}));
+/** @param {import("./session.js").Session} session @param {import("./notices.js").Notices} notices */
+export function showVariants(session, notices) {
+  const show = async () => fillIn(await session.request({ verb: "placeholders" }));
+  session.on("started", () => session.lab && notices.attempt(show));
 }
 
 /** @param {Record<string, string>} values */

@@ -75,7 +75,7 @@ class Workbench {
     this.#session = session;
     this.#terminals = terminals;
     watchStorage(session, notices);
-    showVariants(session);
+    showVariants(session, notices);
 
     const close = () => {
       this.#show(false);

@@ -39,7 +39,7 @@ pub struct Console<'a> {
 /// The writing side of the connection to the node.
 struct Sender {
     stream: UnixStream,
-    /// The size that was sent last. A lab of an older labkit does not ask for one.
+    /// The size that was sent last. `None` if the session has no terminal.
     size: Option<(u16, u16)>,
 }
 
@@ -47,6 +47,9 @@ impl<'a> Console<'a> {
     pub fn start(screen: &'a Screen, stream: UnixStream, tty: bool) -> Console<'a> {
         let keyboard = Arc::new(Mutex::new(()));
         let sender = Arc::new(Mutex::new(Sender { stream, size: None }));
+        if tty {
+            sender.lock().send_size();
+        }
         let raw_mode = if tty { RawMode::enter() } else { None };
         let thread_keyboard = keyboard.clone();
         let thread_sender = sender.clone();
@@ -59,7 +62,6 @@ impl<'a> Console<'a> {
     pub fn receive(&mut self, message: &NodeOutput) {
         self.is_unconfirmed = false;
         match message {
-            NodeOutput::SizeWanted => self.sender.lock().send_size(),
             NodeOutput::Edit { program, file, content } => {
                 let content = STANDARD.decode(content).unwrap_or_default();
                 let edited = self.without_raw_mode(|console| console.edit(program, file, &content));

@@ -109,3 +109,23 @@ fn a_signal_ends_the_lab_and_deletes_its_files() {
     interrupt(&mut child);
     check_nothing_is_left(&home, LAB, child.id().into());
 }
+
+#[test]
+fn a_lab_of_another_release_is_refused_until_it_is_stopped_and_resumed() {
+    let home = Home::new();
+    let (_, pid) = start(&home, LAB);
+    home.run(&["etcdctl", "put", "a", "kept"]).exits_with(0);
+    let file = home.state().join(LAB).join("occupant.json");
+    let mut occupant: Value = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
+    for release in [json!({"labkit": "99.0.0"}), Value::Null] {
+        occupant["release"] = release;
+        std::fs::write(&file, occupant.to_string()).unwrap();
+        for command in [&["check"][..], &["answer", "a", "b"], &["watch"], &["node", "main", "--", "true"]] {
+            home.run(command).exits_with(1).err_has(&["another version of labkit", "labkit stop"]);
+        }
+    }
+    home.run(&["stop"]).exits_with(0).out_has(&["Your work is saved"]);
+    check_nothing_is_left(&home, LAB, pid);
+    home.run(&["start", LAB, "--continue"]).exits_with(0);
+    home.run(&["etcdctl", "get", "a"]).exits_with(0).out_has(&["kept"]);
+}

@@ -8,7 +8,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client) {
     if screen.json {
         return;
     }
-    // A cluster without tasks refuses the request, and so does a lab that an earlier release has started.
+    // Ignore failures, because this also runs before each prompt in a shell whose lab has no tasks, or has ended.
     if let Ok(Some(announcement)) = lab.ask(requests::Announce {}).await {
         for line in screen.wrap("", announcement) {
             screen.print_error(screen.paint_error(Style::Green, line));

@@ -177,8 +177,7 @@ async fn select_question(
     words: &[String],
 ) -> Result<TypedAnswer, Failure> {
     let typed = TypedAnswer::parse(first, words);
-    // A lab that an earlier release has started does not know this request.
-    let Ok(all) = lab.ask(requests::Questions {}).await else { return Ok(typed) };
+    let all = lab.ask(requests::Questions {}).await?;
     let id = typed.question_id.as_str();
     let value = typed.text.as_str();
     let exact = all.iter().find(|question| question.id == id);

@@ -159,8 +159,7 @@ impl MessageFilter {
 
 async fn parse_object(lab: &dyn Client, text: Option<&str>) -> Result<Option<ObjectOrKey>, Failure> {
     let Some(text) = text else { return Ok(None) };
-    // A lab of an earlier release has no such request. The next request reports any other failure.
-    let custom_kinds = lab.ask(requests::CustomKinds {}).await.unwrap_or_default();
+    let custom_kinds = lab.ask(requests::CustomKinds {}).await?;
     ObjectOrKey::parse(text, &custom_kinds).map(Some).map_err(|message| {
         let next = text!("specify an object as in --object pod/web, or an etcd key as in --object key/NAME");
         Failure::usage(message).next(next)

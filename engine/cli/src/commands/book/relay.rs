@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_live::protocol::{Reply, Request, requests};
+use labkit_live::protocol::{Request, requests};
 use labkit_local::daemon::{connect, json_line, serve_practice_exam};
 use labkit_local::storage::{LabState, State, suspended};
 use labkit_screen::{Failure, Screen, Terminal};
@@ -49,14 +49,6 @@ struct RunningLab {
     place: LabState,
     /// Messages about its start, which the page shows once.
     notes: Vec<Text>,
-}
-
-/// Why a connection to a lab has ended without an I/O error.
-enum Disconnect {
-    /// The lab closes its connections when it restarts or ends.
-    Closed,
-    /// A lab of an older version does not serve pages.
-    Refused(Failure),
 }
 
 impl Labs {
@@ -148,13 +140,13 @@ fn join(screen: &Screen, place: LabState, student: Option<&str>) -> Result<Runni
 /// Passes messages between the page and the lab until either ends. Reconnects when the lab restarts.
 async fn relay(lab: RunningLab, language: Language, channel: &mut Channel) -> Result<(), Failure> {
     let RunningLab { place, mut notes } = lab;
+    place.require_same_release()?;
     loop {
         let request = Request::Page(requests::Page { language, notes: std::mem::take(&mut notes) });
-        match relay_one_connection(&place, &request, channel).await {
-            Ok(Disconnect::Closed) => send(channel, page::restarting()),
-            Ok(Disconnect::Refused(refusal)) => return Err(refusal),
-            Err(_) => break,
+        if relay_one_connection(&place, &request, channel).await.is_err() {
+            break;
         }
+        send(channel, page::restarting());
     }
     // The page may start the lab again as soon as it learns of the end, so the process gets time to exit.
     let _ = tokio::task::spawn_blocking(move || place.wait_until_ended(END_TIMEOUT)).await;
@@ -166,21 +158,14 @@ fn send(channel: &Channel, message: String) {
     let _ = channel.to_page.send(message);
 }
 
-/// Passes messages over one connection to the lab. Fails if the lab or the page has gone.
-async fn relay_one_connection(
-    lab: &LabState,
-    request: &Request,
-    channel: &mut Channel,
-) -> io::Result<Disconnect> {
+/// Passes messages until the lab closes the connection, as it does when it restarts. Fails if the lab or the page has gone.
+async fn relay_one_connection(lab: &LabState, request: &Request, channel: &mut Channel) -> io::Result<()> {
     let stream = connect(lab).await?;
     stream.set_nonblocking(true)?;
     let (read, mut write) = UnixStream::from_std(stream)?.into_split();
     write.write_all(&json_line(request)).await?;
     let mut lines = BufReader::new(read).lines();
     let started = lines.next_line().await?.ok_or(io::ErrorKind::UnexpectedEof)?;
-    if let Ok(Reply::Failed(refusal)) = serde_json::from_str(&started) {
-        return Ok(Disconnect::Refused(refusal.into()));
-    }
     // These messages were meant for the previous world.
     while channel.from_page.try_recv().is_ok() {}
     send(channel, started);
@@ -198,7 +183,7 @@ async fn relay_one_connection(
     };
     tokio::select! {
         biased;
-        () = receiving => Ok(Disconnect::Closed),
+        () = receiving => Ok(()),
         () = sending => Err(io::ErrorKind::BrokenPipe.into()),
     }
 }

@@ -141,12 +141,15 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<(), F
         return in_place::end(screen, lab, force).map(drop);
     }
     let saved = lab.saved_work()?;
+    let is_of_other_release = lab.require_same_release().is_err();
     // A suspended lab must continue in order to save its work.
     send_signal(lab, Signal::SIGCONT);
     match ask(screen, lab, requests::Stop {}) {
         Ok(()) if lab.wait_until_ended(END_TIMEOUT) => return Ok(()),
         Err(refusal) if refusal.exit == Exit::Usage && force == Force::No => return Err(refusal),
         Err(refusal) if refusal.exit == Exit::Usage => screen.warn(refusal.message),
+        // An unreadable reply can be a refusal, so a signal could lose work.
+        Err(_) if is_of_other_release && force == Force::No => return wait_for_end(lab),
         // The lab does not answer or does not end, so it gets the signals.
         Ok(()) | Err(_) => {}
     }
@@ -161,6 +164,14 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<(), F
         return Err(Failure::failed(text!("cannot stop {name}")));
     }
     clean_up_after_kill(screen, lab, &saved)
+}
+
+fn wait_for_end(lab: &LabState) -> Result<(), Failure> {
+    if lab.wait_until_ended(END_TIMEOUT) {
+        return Ok(());
+    }
+    Err(Failure::failed(text!("cannot stop {name}", name = lab.name))
+        .next(text!("free some disk space, so that the lab can save your work, or add --force")))
 }
 
 /// Does what a killed process could not: deletes its files, and records that it was stopped.

@@ -45,8 +45,10 @@ pub struct LastTrials;
 #[async_trait]
 impl Client for LastTrials {
     async fn send(&self, request: Request) -> Result<Value, Failure> {
-        let Request::Trial(request) = request else {
-            return Err(Failure::bug(format!("the last trials cannot answer {request:?}")));
+        let request = match request {
+            Request::Trial(request) => request,
+            Request::CustomKinds(request) => return Ok(request.reply(Vec::new())),
+            request => return Err(Failure::bug(format!("the last trials cannot answer {request:?}"))),
         };
         // The file is a cache: running the trials again restores it.
         let stored = std::fs::read(file()?).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());

@@ -36,12 +36,11 @@ pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
     if checked.exam.is_some() {
         closing = screen.wrap("", text!("An exam shows no checks before it ends."));
     }
-    // A lab of an earlier version has no such request.
-    if checked.is_last_task_solved()
-        && checked.lost.is_empty()
-        && let Ok(earned) = lab.ask(requests::Lesson { now: false }).await
-    {
-        closing = lesson::earned(screen, &earned);
+    if checked.is_last_task_solved() && checked.lost.is_empty() {
+        match lab.ask(requests::Lesson { now: false }).await {
+            Ok(earned) => closing = lesson::earned(screen, &earned),
+            Err(failure) => screen.warn(failure.message),
+        }
     }
     screen.print_lines(page(screen, &checked, Detail::All, closing));
     Ok(checked.exit())

@@ -1,6 +1,6 @@
 //! The protocol between commands and a running lab. The lab answers a request with any number of `progress` and
-//! `warning` replies, then with `done` or `failed`. A lab may have been started by an older labkit, so the JSON of these
-//! types must stay compatible.
+//! `warning` replies, then with `done` or `failed`. Both sides are the same build of labkit, so any message
+//! can change, apart from the request `stop`.
 
 pub mod replies;
 mod reply_type;
@@ -8,7 +8,7 @@ pub mod requests;
 
 use async_trait::async_trait;
 use labkit_screen::{Exit, Failure};
-use labkit_text::{Language, Text, text};
+use labkit_text::{Language, Text};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -68,12 +68,9 @@ impl dyn Client + '_ {
     }
 }
 
-/// Parses the result of a request. This fails if the lab was started by another version of labkit.
+/// Parses the result of a request.
 pub fn parse_result<T: DeserializeOwned>(result: Value) -> Result<T, Failure> {
-    serde_json::from_value(result).map_err(|error| {
-        Failure::failed(text!("the lab was started by another version of labkit: {error}"))
-            .next(text!("run labkit stop, then start the lab again"))
-    })
+    serde_json::from_value(result).map_err(|error| Failure::bug(format!("invalid reply of the lab: {error}")))
 }
 
 /// A line that the lab sends back.
@@ -105,10 +102,9 @@ pub struct ErrorReply {
     exit: Exit,
     message: String,
     next: Option<String>,
-    /// For a terminal in another language. A lab of an earlier release does not send it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// For a terminal in another language.
     #[schemars(skip)]
-    translations: Option<Box<ErrorTexts>>,
+    translations: Box<ErrorTexts>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -124,20 +120,17 @@ impl ErrorReply {
             exit: failure.exit,
             message: localize(&failure.message),
             next: failure.next.as_ref().map(localize),
-            translations: Some(Box::new(ErrorTexts {
+            translations: Box::new(ErrorTexts {
                 message: failure.message.clone(),
                 next: failure.next.clone(),
-            })),
+            }),
         }
     }
 }
 
 impl From<ErrorReply> for Failure {
-    fn from(ErrorReply { exit, message, next, translations }: ErrorReply) -> Failure {
-        match translations {
-            Some(texts) => Failure { exit, next: texts.next, ..Failure::failed(texts.message) },
-            None => Failure { exit, next: next.map(Text::plain), ..Failure::failed(message) },
-        }
+    fn from(ErrorReply { exit, translations, .. }: ErrorReply) -> Failure {
+        Failure { exit, next: translations.next, ..Failure::failed(translations.message) }
     }
 }
 

@@ -33,6 +33,12 @@ pub async fn exchange(
     request: &Request,
     on_event: impl Fn(Reply),
 ) -> io::Result<Result<Value, Failure>> {
+    // Every release takes the same request to stop, which is the remedy for a lab of another one.
+    if !matches!(request, Request::Stop(_))
+        && let Err(failure) = lab.require_same_release()
+    {
+        return Ok(Err(failure));
+    }
     let stream = connect(lab).await?;
     stream.set_nonblocking(true)?;
     let mut stream = tokio::net::UnixStream::from_std(stream)?;

@@ -12,6 +12,8 @@ use std::time::{Duration, SystemTime};
 use labkit_course::Mode;
 use labkit_files::{Access, replace};
 use labkit_screen::{Failure, cannot_write};
+use labkit_text::text;
+use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 
 use crate::storage::files::{PRIVATE_FILE, create_private_folder};
@@ -42,6 +44,8 @@ pub struct Occupant {
     pub owner: Owner,
     /// The name of the folder with its saved work.
     pub(crate) work: String,
+    /// Optional, because `labkit stop` reads the other fields from labs of any release.
+    release: Option<Release>,
 }
 
 /// The lock that makes this process the only one that runs the lab.
@@ -58,7 +62,8 @@ impl RunLock {
 
     /// Records the lab's [`Occupant`].
     pub fn occupy(&self, owner: Owner, work: &str) -> Result<(), Failure> {
-        let text = serde_json::to_string(&Occupant { owner, work: work.to_owned() });
+        let occupant = Occupant { owner, work: work.to_owned(), release: Some(Release::current()) };
+        let text = serde_json::to_string(&occupant);
         LabState::write_private(&self.lab.occupant_file(), &text.expect("its paths are in UTF-8"))
     }
 }
@@ -68,9 +73,24 @@ impl LabState {
         Some(LabState { name: dir.file_name()?.to_str()?.to_owned(), dir })
     }
 
-    /// Returns `None` if the lab is not running, or if an earlier release runs it. Each start rewrites the file.
+    /// Returns `None` if the lab is not running. Each start rewrites the file.
     pub fn occupant(&self) -> Option<Occupant> {
         serde_json::from_slice(&fs::read(self.occupant_file()).ok()?).ok()
+    }
+
+    /// Fails if another release or build runs the lab, because its protocol may differ.
+    pub fn require_same_release(&self) -> Result<(), Failure> {
+        let release = self.occupant().and_then(|occupant| occupant.release);
+        // A lab records its occupant before it listens, so one without a socket is still starting, or has ended.
+        if release.is_some_and(|release| release.is_current())
+            || !self.socket().exists()
+            || !self.is_running()
+        {
+            return Ok(());
+        }
+        let name = &self.name;
+        Err(Failure::failed(text!("the lab {name} was started by another version of labkit"))
+            .next(text!("run labkit stop --lab {name}, and then resume the lab")))
     }
 
     pub fn mode(&self) -> Mode {

@@ -47,7 +47,10 @@ impl Client for LastRun {
                 let past = read_store(&state)?.at_revision(request.revision, request.object.as_ref());
                 Ok(request.reply(past.map_err(|error| Failure::usage(error).next("labkit timeline --last"))?))
             }
-            Request::CustomKinds(request) => Ok(request.reply(read_store(&state)?.custom_kinds())),
+            Request::CustomKinds(request) if store_files(&state).iter().any(|file| file.exists()) => {
+                Ok(request.reply(read_store(&state)?.custom_kinds()))
+            }
+            Request::CustomKinds(request) => Ok(request.reply(Vec::new())),
             request => Err(Failure::bug(format!("the last run cannot answer {request:?}"))),
         }
     }

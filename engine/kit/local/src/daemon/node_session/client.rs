@@ -15,6 +15,7 @@ use crate::storage::LabState;
 
 /// Starts a session on a node.
 pub async fn open(place: &LabState, request: requests::Node) -> Result<UnixStream, Failure> {
+    place.require_same_release()?;
     let mut stream = connect(place).await.map_err(|error| connection_lost(&error))?;
     stream.write_all(&json_line(&Request::Node(request))).map_err(|error| connection_lost(&error))?;
     Ok(stream)
@@ -30,7 +31,7 @@ pub fn receive(
     for line in BufReader::new(stream).lines() {
         let message = line.and_then(|line| Ok(serde_json::from_str(&line)?));
         match message.inspect(&mut inspect).map_err(|error| connection_lost(&error))? {
-            NodeOutput::SizeWanted | NodeOutput::Edit { .. } | NodeOutput::KeepCopy => {}
+            NodeOutput::Edit { .. } | NodeOutput::KeepCopy => {}
             NodeOutput::Stdout(bytes) => print(out, &bytes),
             NodeOutput::Stderr(bytes) => print(errors, &bytes),
             NodeOutput::Exit(code) => return Ok(code),

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub enum NodeInput {
     Stdin(String),
     StdinEnd,
-    /// The size of the terminal in characters.
+    /// The size of the terminal in characters. A client with a terminal sends it first, and after each change.
     Resize {
         width: u16,
         height: u16,
@@ -29,8 +29,6 @@ pub enum NodeInput {
 pub enum NodeOutput {
     Stdout(String),
     Stderr(String),
-    /// Asks for the size of the terminal, and for all its changes.
-    SizeWanted,
     /// Asks the client to open a file in its editor.
     Edit {
         program: String,

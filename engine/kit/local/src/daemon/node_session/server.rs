@@ -23,9 +23,6 @@ pub async fn serve(
     mut output: OwnedWriteHalf,
 ) {
     let (requests, requested) = mpsc::unbounded_channel();
-    if request.tty {
-        requests.send(NodeOutput::SizeWanted).expect("the receiver exists");
-    }
     let editor = Arc::new(RemoteEditor::new(requests));
     let session = match labkit_workbench::open_session(lab, request, editor.clone()) {
         Ok(session) => session,

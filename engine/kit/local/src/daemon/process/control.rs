@@ -136,11 +136,8 @@ enum Plan {
 
 /// Parses a request. If it stops or restarts the lab, saves the work first.
 async fn plan(lab: &LiveLab, line: &str) -> Result<Plan, Failure> {
-    let request = serde_json::from_str(line).map_err(|error| {
-        Failure::usage(text!("the running lab does not support this request: {error}")).next(text!(
-            "the lab was started by another version of labkit; run labkit stop, then start it again"
-        ))
-    })?;
+    let request = serde_json::from_str(line)
+        .map_err(|error| Failure::usage(text!("the running lab does not support this request: {error}")))?;
     let read = |file: &str| std::fs::read(file).map_err(|error| cannot_read(Path::new(file), &error));
     let termination = lab.plan_termination(&request, &read).await?;
     Ok(match termination {
