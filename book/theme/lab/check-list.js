@@ -77,9 +77,9 @@ export function verdictMark(verdict) {
 const labelOfFinding = ({ question }) => (question ? t("Your answer", { context: "field" }) : t("Found"));
 
 /** Returns what labkit found instead of the expected state, as text. @param {CheckView} check */
-const actualOf = (check) => (check.shows?.actual === false ? "" : localizedValues(check).actual);
+const actualOf = (check) => (check.shows.actual ? localizedValues(check).actual : "");
 
-/** A lab of an earlier version sends no finding, and an answer needs none. @param {CheckView} check */
+/** An answer needs no finding. @param {CheckView} check */
 const findingOf = ({ finding, question }) => (question ? undefined : finding);
 
 /** Returns one line about an open check. @param {CheckView} check */
@@ -118,7 +118,7 @@ function details(check) {
   const finding = findingOf(check);
   if (finding) return [findingView(finding, { hasTerminal: true }), failure];
   return [
-    detail(t("Expected"), check.shows?.expected && !check.question ? expected : ""),
+    detail(t("Expected"), check.shows.expected && !check.question ? expected : ""),
     detail(labelOfFinding(check), actualOf(check)),
     failure,
   ];

@@ -94,7 +94,7 @@ function score({ points, pointsMax }) {
 }
 
 /** @param {ExportedSubmission} submission */
-function warnings({ lost = [], leftOut = {}, studentAdvice, tasksLeft, exam }) {
+function warnings({ lost, leftOut, studentAdvice, tasksLeft, exam }) {
   const texts = lost.map(({ title, live, graded, ...values }) =>
     t(
       "“{title}” scored {live} in the running lab, but scores {graded} in grading: {actual}. Reset that task and redo it.",

@@ -92,7 +92,7 @@ export class TaskBar {
 
 /** Returns what stands in the reader's way, apart from the checks. @param {Step} step */
 function obstacleOf({ results: { setback, missingSteps } }) {
-  return localized(setback?.text ?? missingSteps?.[0]);
+  return localized(setback?.text ?? missingSteps[0]);
 }
 
 /** A broken rule comes first, because more work cannot mend it. @param {Step} step */

@@ -111,7 +111,7 @@ function describeHintsLeft(given, left) {
 
 /** Shows what the task needs, or the steps that are left after its checks. @param {Step} step */
 function missingSteps({ results, hasStepsLeft }) {
-  if (!results.missingSteps) return "";
+  if (results.missingSteps.length === 0) return "";
   const heading = hasStepsLeft
     ? t("The checks have passed, but the task is not finished:")
     : t("Before you go on with this task:");

@@ -47,7 +47,7 @@ export class TrialPane {
       if (!opened.picture || Object.keys(opened.picture.scene).length === 0) return;
       const { frames } = opened.picture;
       const figure = this.element.appendChild(element("figure", { class: "picture" }));
-      const position = positionOfFailure(frames, opened.isProgram === true);
+      const position = positionOfFailure(frames, opened.isProgram);
       this.#player = new Player(figure, opened.picture);
       this.#player.seek(position);
       if (opened.isProgram) this.#listEvents(frames, position, figure);

@@ -243,7 +243,7 @@ fn a_snapshot_of_the_first_release_can_be_restored() {
     let released = include_bytes!("../samples/snapshot-released.json");
     home.write(".local/share/labkit/snapshots/tiny/sample.json", released);
     let ready = home.json(&["start", "./tiny", "--snapshot", "sample"]);
-    assert_eq!((ready.get("trouble"), ready.get("resumed")), (None, None), "{ready}");
+    assert_eq!((&ready["trouble"], ready.get("resumed")), (&serde_json::json!([]), None), "{ready}");
     // The snapshot ends with a restart of etcd. Its answer earns the third point once the member is the leader again.
     home.run(&["clock", "+10s"]).exits_with(0);
     assert_eq!(home.json(&["check"])["points"], 3);

@@ -232,8 +232,8 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     home.run(&["restore", "--list", "--lang", "ko"]).exits_with(0).out_has(&["here: 시작 후 10m"]);
     let restored = home.json(&["restore", "here"]);
     assert_eq!(
-        (&restored["env"], &restored["pid"], restored.get("trouble")),
-        (&ready["env"], &ready["pid"], None)
+        (&restored["env"], &restored["pid"], &restored["trouble"]),
+        (&ready["env"], &ready["pid"], &serde_json::json!([]))
     );
     let same = |home: &Home| {
         let now = home.json(&["status"]);
@@ -256,7 +256,7 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     home.run(&["stop"]).exits_with(0);
 
     let again = home.json(&["start", "./tiny", "--snapshot", "here"]);
-    assert_eq!(again.get("trouble"), None);
+    assert_eq!(again["trouble"], serde_json::json!([]));
     assert!(home.json(&["status"])["elapsedMs"].as_u64() >= Some(600_000));
 }
 

@@ -164,7 +164,7 @@ fn failure_reason(check: &CheckView, language: Language) -> Text {
         return Text::default();
     }
     let (expected, actual) = check.expected_and_actual(language);
-    if check.shown_values().expected {
+    if check.shows.expected {
         text!(" (expected {expected}; found {actual})")
     } else {
         Text::plain(format!(" ({})", actual.replace('\n', "; ")))

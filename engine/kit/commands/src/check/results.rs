@@ -82,11 +82,10 @@ pub fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) -> Vec<
         lines = finding_lines(screen, finding, "    ");
     } else {
         let (wanted, found) = check.expected_and_actual(language);
-        let shown = check.shown_values();
-        if shown.expected {
+        if check.shows.expected {
             rows.push((text!("wanted"), wanted));
         }
-        if shown.actual {
+        if check.shows.actual {
             rows.push((text!("found"), found));
         }
     }

@@ -137,15 +137,13 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
         unanswered: if report.verdict == Verdict::NotYet { question.clone() } else { None },
         can_still_pass: report.verdict == Verdict::Failed && check.can_still_pass(),
         expected: report.expected,
-        expects_expression: check.expects_code(),
-        expects_messages: check.expects_messages(),
         actual: if hides_value { String::new() } else { report.actual },
         translations: if hides_value { Default::default() } else { report.translations },
         finding: report.finding,
         error: report.error,
         hint: report.hint,
         question,
-        shows: Some(shows),
+        shows,
         is_trial: check.has_trial(),
     }
 }

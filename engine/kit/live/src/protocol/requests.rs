@@ -87,10 +87,8 @@ requests! {
     "task": Task {
         task: Option<String>,
         /// Include the folded commands.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         commands: bool,
         /// The client does not show the text, so the next `check` still treats the task as new.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         title_only: bool,
     } -> replies::TaskText, NeedsTasks, Portable;
     /// Returns the runbook of the lab's page.
@@ -101,10 +99,8 @@ requests! {
     "quizzes": Quizzes {
         language: Language,
         /// The number of a quiz that the student has just answered.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         answered: Option<usize>,
         /// Whether the student has chosen a right option. The host adds this to the student's record.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         is_right: Option<bool>,
     } -> Vec<replies::QuizView>, NeedsTasks, Portable;
     /// Returns the closing section of the lab's page. Without `now`, the last task must be solved.
@@ -122,7 +118,6 @@ requests! {
         #[serde(default)]
         picture: bool,
         /// For the trial of a program: open the run with the random faults of this seed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         seed: Option<u64>,
     } -> replies::Trials, NeedsTasks;
     "hint": Hint {} -> replies::Hints, NeedsTasks, Portable;
@@ -181,7 +176,7 @@ requests! {
     // Inspection
 
     /// Explains why an object such as `pod/web` is stuck, or else its latest event. With `history`, lists its writes.
-    "why": Why { object: String, namespace: Option<String>, #[serde(default)] history: bool }
+    "why": Why { object: String, namespace: Option<String>, history: bool }
         -> labkit_why::Explanation, NeedsOwnEtcd;
     /// Returns the symptom of each object that is stuck.
     "stuck": Stuck { namespace: Option<String> } -> Vec<labkit_why::Link>, NeedsOwnEtcd;
@@ -250,11 +245,9 @@ requests! {
     // the lab, so they get an empty reply before that.
 
     /// Returns everything that was done in this attempt. With a name, the history lists the snapshot.
-    "snapshot": Snapshot { #[serde(default, skip_serializing_if = "Option::is_none")] name: Option<String> }
-        -> crate::session::snapshot::Snapshot, NeedsJournal;
+    "snapshot": Snapshot { name: Option<String> } -> crate::session::snapshot::Snapshot, NeedsJournal;
     /// Returns the work as a text.
-    "export": Export { #[serde(default, skip_serializing_if = "std::ops::Not::not")] without_history: bool }
-        -> String, DefersSaving;
+    "export": Export { #[serde(default)] without_history: bool } -> String, DefersSaving;
     "history": History {} -> replies::HistoryView, NeedsJournal, DefersSaving, ShowsWarnings;
     /// Adds lines from another copy of the work. The running lab stays where it is.
     "merge": Merge { records: String } -> (), NeedsJournal;

@@ -125,7 +125,7 @@ fn the_work_in_all_tasks_counts_in_whichever_task_the_exam_ends() {
                 student.put("b", b"v").await;
             }
             assert_eq!(counted(student).await, (steps[..3 + round].to_vec(), json!({"members": 1})));
-            assert_eq!(student.send(requests::Submit {}).await["unanswered"], Value::Null);
+            assert_eq!(student.send(requests::Submit {}).await["unanswered"], json!([]));
             // In the second round, the time is up while the last task is opened.
             student.send(requests::Next {}).await;
             MINUTE.set(MINUTE.get() + 30 * round as i64);

@@ -52,7 +52,11 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         student.check(student.answer("first", "etcd1"), Passed, &["the task is done"]).await;
         student.check(status::run(screen, lab, |_| None), Passed, &["6 of 6 points", "leader"]).await;
         let submitted = student.send(requests::Submit {}).await;
-        assert_eq!((&submitted["points"], submitted.get("lost")), (&6.into(), None), "{submitted}");
+        assert_eq!(
+            (&submitted["points"], &submitted["lost"]),
+            (&6.into(), &serde_json::json!([])),
+            "{submitted}"
+        );
 
         let memory = student.memory.lock();
         assert_eq!(memory.score, Some(BestScore::new(6, 6)));

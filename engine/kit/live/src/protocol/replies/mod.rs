@@ -40,10 +40,10 @@ pub struct Status {
     pub points_max: u32,
     /// Panics of components. Each is a bug in labkit.
     pub bugs: Vec<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
     /// Absent in the simulation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterReport>,
 }
 
@@ -56,12 +56,9 @@ pub struct ExamView {
     /// 0 if the time is up.
     pub seconds_left: u64,
     /// The lab is a drill of `labkit drill --exam`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_practice: bool,
     /// The tasks can be done in any order.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub any_order: bool,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allows_undo: bool,
 }
 
@@ -71,14 +68,13 @@ pub struct ExamView {
 pub struct HostStatus {
     /// The course's English title.
     pub course: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub course_id: Option<String>,
     /// Process that runs the lab.
     pub pid: u32,
     pub api_server_url: Option<String>,
     /// Member names and client URLs.
     pub etcd_endpoints: Vec<(String, String)>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub node_ports: Vec<labkit_cluster::LocalNodePort>,
     /// Environment variables for kubectl and etcdctl.
     pub env: Vec<(String, String)>,
@@ -118,7 +114,7 @@ pub struct FaultView {
     /// Why the fault could not be injected.
     pub error: Option<String>,
     /// `error` in every language, if it is labkit's own.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub localized_error: Option<Text>,
 }
 
@@ -153,44 +149,38 @@ pub struct AffectedTargets {
 pub struct ExportedSubmission {
     pub lab: String,
     /// The student's ID, if one was entered.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub student: Option<String>,
     pub files: Vec<(String, String)>,
     pub steps: usize,
     pub answers: usize,
     /// Points that the submission gets when it is graded. The lab grades it before it replies.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub points: Option<u32>,
-    #[serde(default)]
     pub points_max: u32,
     /// Whether all checks pass in grading. Wrong answers may still have cost points.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_solved: bool,
     /// Says that the submission has earlier work instead of the current state, or why it does not.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub earlier_work: Option<Text>,
     /// Why grading may give fewer points.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub points_caveat: Option<Text>,
     /// Checks that get fewer points in grading than in the running lab.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<LostPoints>,
     /// The first step that had another result in grading, whether or not that costs points.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub divergence: Option<labkit_reports::report::Divergence>,
     /// Advice, if the work has no ID, or is an exam without the variants of the student's ID.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub student_advice: Option<Text>,
     /// Verbs that the lab does not allow, and actions that could not be recorded, with the number of each.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub left_out: BTreeMap<String, usize>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
     /// Number of tasks that the student has not started.
-    #[serde(default)]
     pub tasks_left: usize,
     /// The questions of an exam that have no answer.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unanswered: Vec<String>,
 }
 
@@ -198,7 +188,7 @@ pub struct ExportedSubmission {
 pub struct StudentView {
     pub id: Option<String>,
     /// Advice, if the work does not have the variants of this ID.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub advice: Option<Text>,
 }
 
@@ -216,13 +206,11 @@ pub struct LostPoints {
     #[serde(flatten)]
     pub translations: Translations,
     /// Steps that succeeded in the running lab but failed in grading, with the error.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub failed_steps: Vec<String>,
     /// The first step that had another result in grading.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub divergence: Option<labkit_reports::report::Divergence>,
     /// Verbs and actions that the submission leaves out.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<String>,
 }
 
@@ -263,10 +251,8 @@ pub struct Programs {
     /// The sources to start from, by program.
     pub skeletons: BTreeMap<String, String>,
     /// The skeletons in other languages, by the names of their files.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub command_files: BTreeMap<String, String>,
     /// The sources that are running, by program.
-    #[serde(default)]
     pub sources: BTreeMap<String, String>,
 }
 
@@ -285,7 +271,6 @@ pub struct ProgramLog {
     pub name: String,
     pub is_loaded: bool,
     /// Whether the current version was stopped, or has thrown an error from which it has not recovered.
-    #[serde(default)]
     pub is_failing: bool,
     /// Oldest first.
     pub lines: Vec<LogLineView>,
@@ -321,30 +306,26 @@ pub struct Ready {
     /// Path of a shell script that exports them.
     pub env_file: String,
     /// Steps of a restored snapshot that had another result this time.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub trouble: Vec<String>,
     /// Set if the lab continues an earlier one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub resumed: Option<Resumed>,
     /// Set after a move in the history.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub moved: Option<Moved>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
     /// Number of the current task, from 1.
-    #[serde(default)]
     pub task: usize,
     /// Number of later tasks whose work is repeated when they begin, after the reset of a task.
-    #[serde(default)]
     pub later_tasks: usize,
     /// Seed of the variants. It is a string, because JavaScript and jq round large numbers.
-    #[serde(default)]
     pub seed_text: String,
     /// The student's ID, if one was entered.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub student: Option<String>,
     /// Absent in the simulation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterReport>,
 }
 

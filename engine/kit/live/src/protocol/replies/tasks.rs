@@ -28,33 +28,26 @@ pub struct CheckResults {
     pub is_new_task: bool,
     /// Whether the student opens each task, but has not opened the current one. It has begun by itself, for example to
     /// repeat work after a reset.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schemars(skip)]
     pub is_unopened: bool,
     /// Whether the current task is finished, and the student has yet to open the next one.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_waiting: bool,
     /// What the current task needs and does not have, each with the way to get there. Once its checks have passed, these
     /// are the steps that its text still has.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_steps: Vec<Text>,
     /// Says that the student has broken a rule of the current task, or has deleted an object that it needs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub setback: Option<SetbackView>,
     /// Whether the student has given up the drill.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub gave_up: bool,
     /// Whether the student has done something in the current task.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_attempted: bool,
     pub bugs: Vec<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
     /// Checks that would get fewer points in grading, because the submission leaves out an action.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<LostPoints>,
     /// Absent in the simulation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<RealClusterView>,
 }
 
@@ -63,7 +56,7 @@ pub struct CheckResults {
 pub struct RealClusterView {
     pub context: String,
     /// Says that the current task is waiting for the judge.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub pending: Option<Text>,
 }
 
@@ -168,7 +161,7 @@ pub struct TaskView {
     pub state: TaskState,
     pub checks: Vec<CheckView>,
     /// Set once all checks pass.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Text>,
 }
 
@@ -208,38 +201,29 @@ pub struct CheckView {
     pub points: u32,
     pub points_max: u32,
     /// For a written answer, the points that the instructor can award.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub instructor_points: Option<u32>,
     pub verdict: Verdict,
     /// Id of the question that this check waits for.
     pub unanswered: Option<String>,
     /// Whether the check fails now, but will pass as soon as the cluster reaches the expected state.
-    #[serde(default)]
     pub can_still_pass: bool,
     /// In English.
     pub expected: String,
-    /// Whether `expected` is an expression or a command of the lab file.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub expects_expression: bool,
-    /// Whether `expected` describes messages or requests. They may contain the answer to a question.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub expects_messages: bool,
     pub actual: String,
     #[serde(flatten)]
     pub translations: Translations,
-    /// The facts about a failure. A lab of an earlier version sends only `expected` and `actual`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// The facts about a failure.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub finding: Option<Finding>,
     pub error: Option<String>,
     pub hint: Option<Text>,
     /// Id of the question whose answer this check evaluates.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub question: Option<String>,
-    /// The values that explain a failure. A lab of an earlier version does not send this.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub shows: Option<ShownValues>,
+    /// The values that explain a failure.
+    pub shows: ShownValues,
     /// Whether `labkit trial` can open the run of this check.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_trial: bool,
 }
 
@@ -252,15 +236,6 @@ pub struct ShownValues {
 impl CheckView {
     pub(crate) fn is_failed_trial(&self) -> bool {
         self.is_trial && matches!(self.verdict, Verdict::Failed | Verdict::NotYet)
-    }
-
-    /// Returns the values to show if the check fails. For a lab of an earlier version, the title restates an expression
-    /// or a command, and a hint replaces messages.
-    pub fn shown_values(&self) -> ShownValues {
-        self.shows.unwrap_or_else(|| {
-            let is_code = self.expects_expression || (self.expects_messages && self.hint.is_some());
-            ShownValues { expected: !is_code, actual: !is_code || !self.expects_messages }
-        })
     }
 
     /// Returns the expected and the actual result in a language.
@@ -281,22 +256,20 @@ pub struct Question {
     pub answer: Option<Value>,
     pub is_right: bool,
     /// Whether the answer was checked and does not match the run.
-    #[serde(default)]
     pub is_wrong: bool,
     /// Why the answer is not checked yet, if its check waits for another one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub waits: Option<Text>,
     /// Whether the question's task has ended, so that its answer is final.
-    #[serde(default)]
     pub is_over: bool,
     /// The number of answers that the student can still give, if it is limited.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub tries_left: Option<u32>,
     /// Explains the tries that are left, and the cost of a wrong answer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<Text>,
     /// Absent if the question has no type.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub form: Option<QuestionForm>,
 }
 
@@ -329,7 +302,6 @@ pub struct TrialView {
     /// Whether the trial ran in a new cluster instead of a copy.
     pub is_fresh: bool,
     /// Whether it is the trial of a program. The summary of its timeline has the program's own messages and log.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_program: bool,
     pub steps: Vec<StepReport>,
     pub checks: Vec<CheckView>,
@@ -342,7 +314,7 @@ pub struct TrialView {
     #[schemars(with = "Vec<Value>")]
     pub left_out: Vec<TimelineGap>,
     pub bugs: Vec<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<labkit_reports::picture::Picture>")]
     pub picture: Option<Value>,
 }
@@ -360,16 +332,13 @@ pub struct TaskText {
     pub current: usize,
     pub count: usize,
     /// Whether the current task is finished, and the student has yet to open the next one.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_waiting: bool,
     /// As in [`CheckResults`].
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_steps: Vec<Text>,
     /// The text before the first task. It is empty for the other tasks.
     pub introduction: Text,
     pub text: Text,
     /// The numbers of the quizzes that the student has answered since the lab was started or continued.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answered_quizzes: Vec<usize>,
 }
 
@@ -415,24 +384,19 @@ pub struct Hints {
     /// Number of hints that are left.
     pub left: usize,
     /// All tasks have ended.
-    #[serde(default)]
     pub is_complete: bool,
     /// The current task is finished, and the student has yet to open the next one.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_waiting: bool,
     /// As in the results of the checks.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_steps: Vec<Text>,
     /// The number of a task that the student has left unfinished.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub task_to_retry: Option<usize>,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_on_real_cluster: bool,
     /// The student can give up, and read the explanation.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub can_give_up: bool,
     /// A mistake that the hints do not allow for.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub setback: Option<SetbackView>,
 }
 
@@ -441,7 +405,6 @@ pub struct Hints {
 pub struct HintView {
     pub task: String,
     /// Number of the task, from 1.
-    #[serde(default)]
     pub task_number: usize,
     pub text: Text,
 }
