@@ -60,13 +60,13 @@ impl CommandHost for ThisComputer<'_> {
         crate::terminal::is_typed(self.screen)
     }
 
-    async fn confirm(&self, question: &Text) -> bool {
+    async fn confirm(&self, question: &Text) -> Result<bool, Failure> {
         if !crate::terminal::has_person(self.screen) {
-            return true;
+            return Err(confirmation::unanswered(question));
         }
         confirmation::ask(self.screen, question);
         let answer = stdin().lines().next().and_then(Result::ok);
-        answer.is_some_and(|answer| confirmation::is_yes(self.screen, &answer))
+        Ok(answer.is_some_and(|answer| confirmation::is_yes(self.screen, &answer)))
     }
 
     fn stopped_history(&self, selector: &LabSelector) -> Result<Option<HistoryView>, Failure> {

@@ -50,7 +50,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &NextArguments) -> Outco
     let following = lab_after(screen, global, &place.name)?;
     if !is_solved && !arguments.skip {
         let confirmation = next::confirm_skip(screen, &host, &checked, checked.tasks.len() - 1);
-        if !block_on(async { Ok(confirmation.await) })? {
+        if !block_on(confirmation)? {
             return Ok(Exit::Failed);
         }
     }

@@ -202,7 +202,8 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
     assert_eq!((submitted.get("points"), &submitted["exam"]["minutes"]), (None, &45.into()));
 
     // A reset continues the attempt.
-    home.run(&["reset"]).exits_with(0).out_has(&["Exam: 4"]);
+    home.run(&["reset"]).exits_with(2).err_has(&["will no longer count", "--yes"]);
+    home.run(&["reset", "--yes"]).exits_with(0).out_has(&["Exam: 4"]);
     home.run(&["submit", "--out", "again"]).exits_with(0);
     let attempt = |folder: &str| {
         let text = std::fs::read_to_string(home.path().join(folder).join("submission.yaml")).unwrap();
@@ -272,7 +273,7 @@ fn an_exam_whose_start_is_lost_has_no_time_left() {
     let submitted = home.run(&["submit", "--out", "mine"]).exits_with(0);
     let messages = [started.err, refused.err, submitted.err].concat();
     assert!(messages.contains("tell your instructor"), "{messages}");
-    assert_eq!(home.json(&["reset"])["exam"]["attempt"], 2, "grading reports a second attempt");
+    assert_eq!(home.json(&["reset", "--yes"])["exam"]["attempt"], 2, "grading reports a second attempt");
 }
 
 #[test]

@@ -128,17 +128,18 @@ fn exported_work_keeps_its_id_on_another_computer() {
 }
 
 #[test]
-fn restoring_the_work_of_another_student_warns_a_script() {
+fn restoring_the_work_of_another_student_needs_a_confirmation() {
     let classmate = home();
     classmate.run(&["start", "./secret", "--student", "kim"]).exits_with(0);
     classmate.run(&["answer", "number", &number(&classmate, Some("kim"))]).exits_with(0);
     let home = home();
     home.write("export", classmate.read(".local/share/labkit/journals/secret/work.jsonl"));
     let warning = "export is the work of kim, but your student ID is lee";
-    home.run(&["start", "./secret", "--student", "lee", "--snapshot", "export"])
-        .exits_with(0)
-        .err_has(&[warning]);
-    home.run(&["restore", "export"]).exits_with(0).err_has(&[warning]);
+    let start = ["start", "./secret", "--student", "lee", "--snapshot", "export"];
+    home.run(&start).exits_with(2).err_has(&[warning, "--yes"]);
+    home.run(&[&start[..], &["--yes"]].concat()).exits_with(0);
+    home.run(&["restore", "export"]).exits_with(2).err_has(&[warning, "--yes"]);
+    home.run(&["restore", "export", "--yes"]).exits_with(0);
     home.run(&["student", "KIM"]).exits_with(0);
     assert_eq!(home.run(&["restore", "export"]).exits_with(0).err, "");
 }

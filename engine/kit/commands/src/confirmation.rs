@@ -1,11 +1,17 @@
 //! A question that takes yes or no. The host reads the reply.
 
 use labkit_notation::keyboard::in_latin_layout;
-use labkit_screen::Screen;
+use labkit_screen::{Failure, Screen};
 use labkit_text::{Text, text};
 
 pub fn ask(screen: &Screen, question: &Text) {
     screen.terminal.write_output(&format!("{} [y/N] ", screen.wrap("", question).join("\n")));
+}
+
+/// The error for a question that nobody can answer.
+pub fn unanswered(question: &Text) -> Failure {
+    Failure::usage(text!("cannot ask for confirmation: {question}"))
+        .next(text!("to confirm, run the command again with --yes"))
 }
 
 /// Whether a reply means yes. Prints a note if it means neither yes nor no, because it may be a command that did not run.

@@ -33,11 +33,11 @@ pub trait CommandHost: Sync {
     /// Writes a file that the student will edit or read.
     fn write_file(&self, file: &Path, text: &str) -> Result<(), Failure>;
 
-    /// Whether a person has typed the command. A script gets no questions that release 0.1.0 did not ask.
+    /// Whether a person has typed the command.
     fn is_typed(&self) -> bool;
 
-    /// Asks a question that takes yes or no. Without a terminal it returns `true`, so that scripts keep running.
-    async fn confirm(&self, question: &Text) -> bool;
+    /// Asks a question that takes yes or no. Fails if nobody can answer it.
+    async fn confirm(&self, question: &Text) -> Result<bool, Failure>;
 
     /// Returns the history of the selected lab, if that lab does not run.
     fn stopped_history(&self, _: &LabSelector) -> Result<Option<HistoryView>, Failure> {

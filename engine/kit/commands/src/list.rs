@@ -341,9 +341,7 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
         LabCommand::Restore(RestoreArguments { list: true, selector, .. }) => {
             restore::list(screen, &*host.lab(&selector), &*host.store(&selector)?).await
         }
-        LabCommand::Restore(RestoreArguments { snapshot, selector, .. }) => {
-            restore::run(screen, host, &selector, &snapshot).await
-        }
+        LabCommand::Restore(arguments) => restore::run(screen, host, &arguments).await,
         LabCommand::Student(arguments) => {
             student::run(screen, &*host.lab(&arguments.selector), arguments.id).await
         }

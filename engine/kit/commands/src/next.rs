@@ -37,7 +37,7 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &NextArgume
     }
     if checked.is_waiting && !checked.missing_steps.is_empty() {
         screen.print_lines(check::missing_steps(screen, &checked.missing_steps, true));
-        if !host.confirm(&text!("Open the next task anyway?")).await {
+        if !host.confirm(&text!("Open the next task anyway?")).await? {
             return Ok(Exit::Failed);
         }
     }
@@ -46,7 +46,7 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &NextArgume
     if checked.is_new_task && !checked.is_attempted {
         return task::print_current(screen, lab).await;
     }
-    if index + 1 < checked.tasks.len() && !confirm_skip(screen, host, &checked, index).await {
+    if index + 1 < checked.tasks.len() && !confirm_skip(screen, host, &checked, index).await? {
         return Ok(Exit::Failed);
     }
     // Another terminal or the lab itself may have moved on during the question.
@@ -70,16 +70,16 @@ pub async fn confirm_skip(
     host: &dyn CommandHost,
     checked: &CheckResults,
     index: usize,
-) -> bool {
+) -> Result<bool, Failure> {
     screen.print_lines(check::tasks(screen, checked, check::Detail::Minimal));
     let number = index + 1;
     let (points, max) = checked.tasks[index].points();
     let question = text!("Task {number} is not finished, and has {points} of {max} points. Leave it anyway?");
-    let is_confirmed = host.confirm(&question).await;
+    let is_confirmed = host.confirm(&question).await?;
     if !is_confirmed {
         screen.print_prose(text!("You are working on task {current}.", current = number));
     }
-    is_confirmed
+    Ok(is_confirmed)
 }
 
 /// Begins the next task, whether or not the current one is finished.

@@ -27,10 +27,9 @@ pub struct ResetArguments {
 pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: ResetArguments) -> Outcome {
     let ResetArguments { task, yes, selector } = arguments;
     let lab = host.lab(&selector);
-    let may_ask = !yes && screen.is_terminal && !screen.json;
-    if may_ask
+    if !yes
         && let Some(exam) = lab.ask(requests::Status {}).await?.exam
-        && !host.confirm(&exam_warning(&exam, task.is_some())).await
+        && !host.confirm(&exam_warning(&exam, task.is_some())).await?
     {
         screen.print(text!("Nothing was reset."));
         return Ok(Exit::Failed);

@@ -25,6 +25,9 @@ pub struct RestoreArguments {
     /// List the running lab's snapshots instead of restoring one.
     #[arg(long)]
     pub list: bool,
+    /// Do not ask for confirmation if the file is the work of another student.
+    #[arg(long, short)]
+    pub yes: bool,
     #[command(flatten)]
     pub selector: LabSelector,
 }
@@ -37,7 +40,8 @@ struct ListJson<'a> {
 }
 
 /// Restores a snapshot or an exported file, or else the entry of the history that has this name.
-pub async fn run(screen: &Screen, host: &dyn CommandHost, selector: &LabSelector, name: &str) -> Outcome {
+pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &RestoreArguments) -> Outcome {
+    let RestoreArguments { snapshot: name, selector, .. } = arguments;
     let lab = host.lab(selector);
     let store = &*host.store(selector)?;
     let mut file = find(store, name);
@@ -50,13 +54,15 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, selector: &LabSelector
         snapshot::file(store, name)?;
         return Ok(print_move(screen, lab.ask(requests::Return { to: name.to_owned() }).await?, None));
     };
-    let student = lab.ask(requests::Student { id: None }).await?.id;
-    confirm_author(screen, host, store, name, student.as_deref()).await?;
+    if !arguments.yes {
+        let student = lab.ask(requests::Student { id: None }).await?.id;
+        confirm_author(screen, host, store, name, student.as_deref()).await?;
+    }
     let ready = lab.ask(requests::Restore { file: file.display().to_string() }).await?;
     Ok(print_move(screen, ready, Some(text!("Restored the snapshot {name}. Your terminals keep working."))))
 }
 
-/// Warns if `name` is an export of another student, and fails unless the user confirms it. A script is not asked.
+/// Warns if `name` is an export of another student, and fails unless the user confirms it.
 pub async fn confirm_author(
     screen: &Screen,
     host: &dyn CommandHost,
@@ -75,7 +81,7 @@ pub async fn confirm_author(
         "Restored work becomes a part of yours and can be submitted in your name. You cannot remove it again."
     );
     screen.print_error(screen.wrap("", consequence).join("\n"));
-    if host.confirm(&text!("Is this your work?")).await {
+    if host.confirm(&text!("Is this your work?")).await? {
         return Ok(());
     }
     Err(Failure::failed(text!("nothing was restored")))

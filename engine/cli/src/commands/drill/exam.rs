@@ -30,6 +30,7 @@ use crate::control::{ask, block_on};
 use crate::course;
 use crate::progress_bar::Progress;
 use crate::random::random_seed;
+use crate::terminal::has_person;
 
 pub(super) fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) -> Outcome {
     if let Some(number) = &arguments.review {
@@ -98,7 +99,7 @@ pub fn next(screen: &Screen, global: &Global) -> Outcome {
     }
     let host = ThisComputer { screen, global };
     let question = text!("You have opened every question. End the exam and show your report?");
-    if block_on(async { Ok(host.confirm(&question).await) })? {
+    if !has_person(screen) || block_on(host.confirm(&question))? {
         return finish(screen, global, saved);
     }
     screen.print_prose(text!("The exam continues. To return to a question, run labkit goto NUMBER."));

@@ -47,6 +47,9 @@ pub struct StartArguments {
     /// Start from the given snapshot, or from a file that you exported from a lab's page.
     #[arg(long, value_name = "NAME")]
     pub snapshot: Option<String>,
+    /// Do not ask for confirmation if the file is the work of another student.
+    #[arg(long, short)]
+    pub yes: bool,
     /// Continue where you left off, even if you stopped the lab.
     #[arg(long = "continue", conflicts_with_all = ["snapshot", "fresh"])]
     pub continue_last: bool,
@@ -95,7 +98,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         return in_place::start(screen, global, arguments, &found, context);
     }
     let plan = plan_start(screen, arguments, &found, arguments.continues())?;
-    plan.confirm_author(screen, global, &found)?;
+    if !arguments.yes {
+        plan.confirm_author(screen, global, &found)?;
+    }
     if arguments.foreground {
         let course = found.owner().course;
         // An exam may have asked for the ID, which selects the saved work.

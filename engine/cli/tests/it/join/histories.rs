@@ -180,7 +180,7 @@ fn work_from_before_joining_under_another_id_is_sent_only_on_request() {
     assert_eq!(home.json(&["join"])["work"], json!({}));
     home.run(&["join"]).err_has(&["work of 1001", "labkit restore", "journals/note/work.jsonl"]);
     start(&home);
-    home.run(&["restore", &format!("{DATA}/journals/note/work.jsonl")]).exits_with(0);
+    home.run(&["restore", "--yes", &format!("{DATA}/journals/note/work.jsonl")]).exits_with(0);
     assert_eq!(home.run(&["join"]).out_has(&["note: saved"]).err, "");
     assert!(grade(&instructor, "Kim", &[]) >= 2.0);
 }

@@ -64,13 +64,13 @@ impl CommandHost for Invocation<'_> {
         self.call.io.stdin.is_terminal() && self.screen.is_terminal && !self.screen.json
     }
 
-    async fn confirm(&self, question: &Text) -> bool {
-        let io = &self.call.io;
-        if !io.stdin.is_terminal() || !self.screen.is_terminal {
-            return true;
+    async fn confirm(&self, question: &Text) -> Result<bool, Failure> {
+        if !self.is_typed() {
+            return Err(confirmation::unanswered(question));
         }
         confirmation::ask(self.screen, question);
-        io.stdin.read_line().await.is_some_and(|reply| confirmation::is_yes(self.screen, &reply))
+        let reply = self.call.io.stdin.read_line().await;
+        Ok(reply.is_some_and(|reply| confirmation::is_yes(self.screen, &reply)))
     }
 }
 

@@ -268,11 +268,12 @@ fn an_exam_has_no_undo_unless_it_says_so() {
 }
 
 #[test]
-fn an_exam_asks_before_a_reset_only_on_a_terminal() {
+fn an_exam_asks_before_a_reset() {
     let mut laptop = Laptop::new(EXAM);
     let printed = laptop.in_world(async |lab| run(lab, "etcdctl put a x; labkit reset", Some("\r")).await);
     assert!(printed.contains("will no longer count") && printed.contains("Nothing was reset"), "{printed}");
-    laptop.check("labkit reset", &["labkit restore previous"]);
+    laptop.check("labkit reset", &["cannot ask for confirmation", "--yes"]);
+    laptop.check("labkit reset --yes", &["labkit restore previous"]);
     laptop.check("labkit submit", &["1 step", "from an earlier attempt"]);
     laptop.check("etcdctl put b x; etcdctl put c x; labkit submit --force", &["2 steps"]);
     laptop.check("labkit restore previous", &["Restored"]);
