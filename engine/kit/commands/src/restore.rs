@@ -45,8 +45,7 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &RestoreArg
     let lab = host.lab(selector);
     let store = &*host.store(selector)?;
     let mut file = find(store, name);
-    if file.is_some() && is_superseded_by_history(screen, store, name, &lab.ask(requests::History {}).await?)
-    {
+    if file.is_some() && is_superseded_by_history(store, name, &lab.ask(requests::History {}).await?) {
         file = None;
     }
     let Some(file) = file else {
@@ -96,17 +95,16 @@ fn author_of_export(host: &dyn CommandHost, store: &dyn Store, name: &str) -> Op
 }
 
 /// Whether the history has another state under the name of a snapshot's file. It can be from another computer.
-fn is_superseded_by_history(screen: &Screen, store: &dyn Store, name: &str, history: &HistoryView) -> bool {
-    if is_legacy_reset_snapshot(screen, name) {
-        return !history.previous.is_empty();
+fn is_superseded_by_history(store: &dyn Store, name: &str, history: &HistoryView) -> bool {
+    if is_attempt(history, name) {
+        return true;
     }
     let Some(recorded) = history.snapshots.iter().find(|state| state.name == name) else { return false };
     snapshot_files(store, history).any(|file| file.name == name && file.at_ms != recorded.at_ms)
 }
 
-/// Whether this is the snapshot that release 0.1.0 wrote on the workstation at each reset. It must not hide later attempts.
-fn is_legacy_reset_snapshot(screen: &Screen, name: &str) -> bool {
-    screen.is_workstation && name == "previous"
+fn is_attempt(history: &HistoryView, name: &str) -> bool {
+    history.previous.iter().any(|attempt| attempt.name == name)
 }
 
 /// Prints the reply to a move in the history. `headline` replaces the lab's own description of it.
@@ -150,9 +148,7 @@ pub fn find(store: &dyn Store, name: &str) -> Option<PathBuf> {
 pub async fn list(screen: &Screen, lab: &dyn Client, store: &dyn Store) -> Outcome {
     let history = lab.ask(requests::History {}).await?;
     let lab = store.lab_name();
-    let mut snapshots = snapshots(store, &history);
-    snapshots
-        .retain(|snapshot| history.previous.is_empty() || !is_legacy_reset_snapshot(screen, &snapshot.name));
+    let snapshots = snapshots(store, &history);
     if snapshots.is_empty() && !screen.json {
         screen.print_prose(text!("{lab} has no snapshots yet. Run labkit snapshot to create one."));
     }
@@ -175,7 +171,7 @@ pub async fn list(screen: &Screen, lab: &dyn Client, store: &dyn Store) -> Outco
 /// Returns the readable snapshot files and the snapshots in the history, sorted by name.
 fn snapshots(store: &dyn Store, history: &HistoryView) -> Vec<NamedState> {
     let mut found = history.snapshots.clone();
-    found.extend(snapshot_files(store, history));
+    found.extend(snapshot_files(store, history).filter(|file| !is_attempt(history, &file.name)));
     found.sort_by(|one, other| one.name.cmp(&other.name));
     found.dedup_by(|later, first| later.name == first.name);
     found
