@@ -124,7 +124,7 @@ fn commands_on_nodes_are_exported_and_repeated() {
     let replayed = graded(&lab, &read_back, 1);
     assert_eq!((replayed.points, replayed.bugs.len()), (2, 0), "{}", replayed.to_json());
 
-    in_session(&lab, Pace::Wall, snapshot.chance.unwrap(), async |session| {
+    in_session(&lab, Pace::Wall, snapshot.chance, async |session| {
         assert_eq!(session.restore(&snapshot).await, Vec::<String>::new());
         assert_eq!(session.snapshot(1).steps().len(), snapshot.steps().len());
         assert_eq!(session.check().await.points, 2);

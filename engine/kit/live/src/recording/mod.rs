@@ -228,7 +228,7 @@ impl Recorder {
         recording
             .steps
             .last()
-            .is_some_and(|recorded| recording.task_of(recorded) + 1 == recording.tasks.len())
+            .is_some_and(|recorded| recording.tasks.len().checked_sub(1) == Some(recorded.task))
     }
 
     /// The number of steps since the last one that was within a task.
@@ -340,12 +340,6 @@ impl Recording {
         millis(at.saturating_sub(self.start()))
     }
 
-    /// Returns the index of a step's task. Steps of older versions have only their time.
-    fn task_of(&self, recorded: &RecordedStep) -> usize {
-        let by_time = || self.tasks.iter().rposition(|task| self.since_start(task.began) <= recorded.at_ms);
-        recorded.task.or_else(by_time).unwrap_or(0)
-    }
-
     /// Returns all work up to `now`, task by task.
     pub fn work(&self, now: Duration) -> Vec<TaskWork> {
         (0..self.tasks.len()).map(|index| self.work_in(index, now)).collect()
@@ -381,7 +375,7 @@ impl Recording {
             answered: answer_times.map(|time| time.since(began_ms)).collect(),
             webhooks: answers.map(answer).collect(),
         };
-        let steps = self.steps.iter().filter(|recorded| self.task_of(recorded) == index).map(step).collect();
+        let steps = self.steps.iter().filter(|recorded| recorded.task == index).map(step).collect();
         TaskWork { steps, played: Some(played) }
     }
 

@@ -12,16 +12,11 @@ use serde::{Deserialize, Serialize};
 pub(crate) struct RecordedStep {
     /// Time since the start of the first task.
     pub at_ms: u64,
-    /// Index of the task, which the time does not determine while the clock is stopped. Snapshots of older versions do
-    /// not have it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub task: Option<usize>,
+    /// Index of the task, which the time does not determine while the clock is stopped.
+    pub task: usize,
+    /// The action alone, as a draft or a solution takes it over.
     pub step: Step,
-    /// For a request: it was refused, or its outcome is not known.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub may_fail: bool,
-    /// This and the next field are stored outside `step`, where release 0.1.0 refuses unknown fields.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// `None` if it is not known. It is written even then, because a step without the field is an old one.
     pub outcome: Option<StepOutcome>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub after_task: bool,
@@ -30,9 +25,8 @@ pub(crate) struct RecordedStep {
 impl RecordedStep {
     pub fn new(at_ms: u64, task: usize, mut step: Step) -> RecordedStep {
         let outcome = step.outcome.take();
-        let may_fail = step.request.is_some() && outcome != Some(StepOutcome::Accepted);
         let after_task = std::mem::take(&mut step.after_task);
-        RecordedStep { at_ms, task: Some(task), step, may_fail, outcome, after_task }
+        RecordedStep { at_ms, task, step, outcome, after_task }
     }
 
     pub fn to_timed_step(&self) -> Step {
@@ -45,14 +39,6 @@ impl RecordedStep {
         // A labkit command is recorded only if it succeeds.
         if step.as_verb().request_target() == RequestTarget::None && step.fast_forward.is_none() {
             step.outcome.get_or_insert(StepOutcome::Accepted);
-        }
-        // Release 0.1.0 has no outcomes, and has left some resource versions as numbers.
-        if let Some(request) = &mut step.request
-            && self.outcome.is_none()
-            && !self.may_fail
-        {
-            request.replace_versions(http::StatusCode::OK.as_u16());
-            step.outcome = Some(StepOutcome::Accepted);
         }
         step
     }

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_sim::seed::fnv1a;
+use labkit_work::Release;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -44,7 +45,7 @@ impl Snapshot {
     /// gives a wrong lab.
     fn digest_after(&self, steps: usize) -> String {
         let mut state = Snapshot {
-            made_with: None,
+            made_with: Release::current(),
             digest: 0,
             winners: BTreeMap::new(),
             at_ms: 0,

@@ -31,6 +31,7 @@ mod snapshot_submission;
 #[cfg(test)]
 mod solution_tests;
 mod store;
+mod stored_snapshot;
 mod submission_file;
 mod thinning;
 pub(crate) mod trial;

@@ -44,11 +44,9 @@ pub(super) struct LaterWork {
 pub(super) struct LaterEnd {
     lasted_ms: u64,
     /// The time until the setup of the next task, or until the reset.
-    #[serde(default)]
     pub pause_ms: u64,
     pub points: u32,
     /// Whether all checks had passed.
-    #[serde(default)]
     pub done: bool,
 }
 
@@ -112,24 +110,12 @@ impl Snapshot {
         if self.exam.is_some() != lab.mode().has_time_limit() || self.tasks.len() > lab.tasks.len() + 1 {
             return false;
         }
-        *self = self.with_limited_absences().into_owned();
         self.earlier_runs.clear();
-        self.fill_in_task_boundaries();
         self.answers.retain(|id, _| lab.tasks.iter().any(|task| lab.asks(task, id)));
 
         let results = self.done.clone();
         self.set_all_work_aside(lab);
         self.later.keys().all(|index| self.is_task_in_place(*index, lab, results.get(index)))
-    }
-
-    /// Adds what snapshots of older versions lack: the task of each step, and the end of each task.
-    fn fill_in_task_boundaries(&mut self) {
-        for step in self.steps.iter_mut().filter(|step| step.task.is_none()) {
-            step.task = self.tasks.iter().rposition(|began| *began <= step.at_ms);
-        }
-        for index in self.ends.len()..self.tasks.len() {
-            self.ends.push(self.tasks.get(index + 1).map(|next| RecordedEnd { at_ms: *next, done: true }));
-        }
     }
 
     /// Returns to the start of the first task, and keeps the work of all tasks for a repetition.
@@ -253,7 +239,7 @@ impl Snapshot {
         self.ends.truncate(index);
         let left_ms = self.setups.get(&(index + 1)).copied().unwrap_or(self.at_ms);
         self.at_ms = began;
-        let mut steps = self.steps.split_off(self.steps.partition_point(|step| step.task < Some(index)));
+        let mut steps = self.steps.split_off(self.steps.partition_point(|step| step.task < index));
         self.omissions.retain(|omission| omission.task < index);
         steps.retain(|step| step.after_task || end.is_none_or(|end| step.at_ms <= end.at_ms));
         for step in &mut steps {
@@ -326,7 +312,7 @@ impl Session {
         pass_on_work_ahead(&mut snapshot.later, self.lab(), index, &work);
         // What the student did just before opening the task may be the mistake, unless it only ended the last task's faults.
         let is_between =
-            |recorded: &RecordedStep| recorded.after_task && recorded.task == index.checked_sub(1);
+            |recorded: &RecordedStep| recorded.after_task && index.checked_sub(1) == Some(recorded.task);
         let first_own_step =
             snapshot.steps.iter().position(|recorded| is_between(recorded) && !recovers(&recorded.step));
         if let Some(position) = first_own_step {

@@ -50,7 +50,6 @@ impl Session {
     /// Replays a snapshot in a new session, whose cluster is from [`boot_cluster`]. Returns the first step that had another
     /// result, if there is one. The session keeps every step either way.
     pub async fn restore(&self, snapshot: &Snapshot) -> Vec<String> {
-        let snapshot = &*snapshot.with_limited_absences();
         let run = &self.inner.run;
         let recorder = &self.inner.recorder;
         let saved = snapshot.recording(self.lab());

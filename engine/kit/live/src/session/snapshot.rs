@@ -13,7 +13,7 @@ use labkit_run::state::TryLog;
 use labkit_sim::Edition;
 use labkit_steps::{Step, TimedStep};
 use labkit_work::Release;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Value;
 
 use super::reset::LaterWork;
@@ -26,41 +26,30 @@ pub(super) use crate::recording::RecordedStep;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", rename_all = "camelCase")]
 pub struct Snapshot {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) made_with: Option<Release>,
+    pub(super) made_with: Release,
     pub lab: String,
     /// Hash of the lab's files. If they have changed, the snapshot must be [adapted](Snapshot::adapt_to).
     pub digest: u64,
-    /// The lab's [version](labkit_course::LabFolder::version). Snapshots of older versions do not have it.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
+    /// The lab's [version](labkit_course::LabFolder::version). Empty if it is unknown.
     pub(super) lab_version: String,
     /// Seed of the variants.
     pub seed: u64,
-    /// Random seed of the run. Snapshots of older versions do not have it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub chance: Option<u64>,
-    /// The seed of the cluster's keys. Snapshots of older versions do not have it, and resume with the seed that
-    /// their computer has stored.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// Random seed of the run.
+    pub chance: u64,
+    /// The seed of the cluster's keys. If it is unknown, the lab resumes with the seed that its computer has stored.
     pub(super) key_seed: Option<KeySeed>,
-    /// The date at which the run started, and the time until the lab's setup. Snapshots of older versions have neither.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// The date at which the run started, and the time until the lab's setup, if they are known.
     pub(super) date: Option<Timestamp>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) boot_ms: Option<u64>,
-    /// The edition of the simulation's behaviour. Work of the first edition is written without it, and so keeps its
-    /// released bytes.
-    #[serde(default, skip_serializing_if = "is_first")]
+    /// The edition of the simulation's behaviour.
     pub(super) edition: Edition,
     /// Outcomes that depended on timing, such as the winners of elections.
-    #[serde(default)]
     pub(super) winners: BTreeMap<String, String>,
     /// Time since the start of the first task.
     pub at_ms: u64,
     /// Start time of each task.
     pub(super) tasks: Vec<u64>,
-    /// The ids of the lab's tasks. Snapshots of older versions do not have them.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    /// The ids of the lab's tasks. Empty if they are unknown.
     pub(super) task_ids: Vec<String>,
     /// Start time of each setup, by the index of its task.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -68,8 +57,7 @@ pub struct Snapshot {
     /// The time from which work has also counted for the next task, by the index of the task before it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) ahead: BTreeMap<usize, u64>,
-    /// End of each task. Snapshots of older versions do not have it; there, each task ended when the next one began.
-    #[serde(default)]
+    /// End of each task.
     pub(super) ends: Vec<Option<RecordedEnd>>,
     pub(super) steps: Vec<RecordedStep>,
     /// The answers of webhooks on the student's computer.
@@ -90,7 +78,6 @@ pub struct Snapshot {
     /// The number of fault ids that the session has generated.
     pub(super) faults: u32,
     /// The accepted answers of finished tasks, by question.
-    #[serde(default)]
     pub(super) answered: BTreeMap<String, AcceptedAnswer>,
     /// The work in tasks that follow a task that was reset, by task.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -98,7 +85,6 @@ pub struct Snapshot {
     /// In an exam, the runs before the student went back.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) earlier_runs: Vec<EarlierRun>,
-    #[serde(default)]
     pub(super) effort: Effort,
     /// The verdicts on answers, for the questions that have limits.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -118,19 +104,7 @@ pub(super) struct RecordedEnd {
     pub done: bool,
 }
 
-fn is_first(edition: &Edition) -> bool {
-    *edition == Edition::FIRST
-}
-
-// With `remote = "Self"`, serde derives inherent functions, which these implementations wrap.
-impl<'de> Deserialize<'de> for Snapshot {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Snapshot, D::Error> {
-        let mut snapshot = Snapshot::deserialize(deserializer)?;
-        snapshot.edition = snapshot.edition.with_marks(&mut snapshot.winners);
-        Ok(snapshot)
-    }
-}
-
+// With `remote = "Self"`, serde derives inherent functions. This wraps one, and `stored_snapshot` the other.
 impl Serialize for Snapshot {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         Snapshot::serialize(self, serializer)
@@ -177,12 +151,12 @@ impl Session {
         let world = self.cluster().world();
         let state = self.inner.state.lock();
         Snapshot {
-            made_with: Some(Release::current()),
+            made_with: Release::current(),
             lab: self.lab().metadata.name.clone(),
             digest,
             lab_version: self.inner.version.clone(),
             seed: self.inner.seed,
-            chance: Some(world.seed().0),
+            chance: world.seed().0,
             key_seed: Some(KeySeed(world.secret())),
             date: Some(world.clock().start_date()),
             boot_ms: boot.map(millis),

@@ -12,7 +12,7 @@ use crate::recording::{Recording, TaskEnd, TaskRecord};
 impl Snapshot {
     pub fn into_submission(self, lab: &Lab, student: Option<String>) -> Submission {
         let whole = if self.exam.is_some() { self.with_later_work(lab) } else { self };
-        let mut submission = whole.with_limited_absences().to_submission(lab, student);
+        let mut submission = whole.to_submission(lab, student);
         let earlier_runs = whole.earlier_runs_of(&submission);
         if let Some(played) = &mut submission.played {
             played.earlier_runs = earlier_runs;
@@ -27,7 +27,7 @@ impl Snapshot {
             student,
             variant_seed: None,
             lab_version: self.lab_version.clone(),
-            chance: self.chance.unwrap_or(self.seed),
+            chance: self.chance,
             key_seed: self.key_seed,
             date: self.date,
             boot: self.boot_ms.map(|boot_ms| LabDuration(Duration::from_millis(boot_ms))),
@@ -76,10 +76,11 @@ impl Snapshot {
             setup_began: self.setups.get(&index).copied().map(at),
             after: 0,
             ahead: self.ahead.get(&index).copied().map(at),
-            end: match self.ends.get(index) {
-                Some(end) => end.map(|end| TaskEnd { at: at(end.at_ms), after: 0, done: end.done }),
-                None => self.tasks.get(index + 1).map(|next| TaskEnd { at: at(*next), after: 0, done: true }),
-            },
+            end: self.ends.get(index).copied().flatten().map(|end| TaskEnd {
+                at: at(end.at_ms),
+                after: 0,
+                done: end.done,
+            }),
         });
         Recording::of(
             self.boot_ms.map(at),

@@ -135,7 +135,7 @@ impl Standalone {
 
     /// Returns the seed that the next world must have in order to repeat saved work.
     pub fn seed(&self) -> Option<u64> {
-        self.restart.snapshot.as_ref()?.chance
+        Some(self.restart.snapshot.as_ref()?.chance)
     }
 
     /// Returns the seed of the keys for a new attempt, and for work that has recorded none.

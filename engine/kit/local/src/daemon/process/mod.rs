@@ -82,8 +82,7 @@ pub fn run(
 ) -> Outcome {
     open_files::raise_limit();
     let new_seed = random_seed();
-    // Work of earlier releases has not recorded its secret. A new attempt reuses it, so the student's certificates stay
-    // valid.
+    // Keep the secret for the next attempt, so that the student's certificates stay valid.
     let secret = options.saved.load_value("secret").unwrap_or_else(random_number);
     options.saved.store_value("secret", &secret);
     let mut announce = Some(announce);
@@ -113,7 +112,7 @@ pub fn run(
                 options.live.change_lab(lab);
             }
         }
-        let seed = options.snapshot.as_ref().and_then(|snapshot| snapshot.chance).unwrap_or(new_seed);
+        let seed = options.snapshot.as_ref().map_or(new_seed, |snapshot| snapshot.chance);
         let ended = labkit_sim::run_with_secret(Pace::Wall, seed, secret, |world| {
             world::run(world, options.clone(), &services, reset_state, on_ready)
         });
