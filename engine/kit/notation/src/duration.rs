@@ -81,8 +81,7 @@ impl fmt::Display for SkippedTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let days = self.0.as_secs() / DAY_SECONDS;
         let rest = self.0 - Duration::from_secs(days * DAY_SECONDS);
-        // Earlier releases read a longer time only if it has days.
-        if self.0 > LAB_DURATION_MAX {
+        if days > 0 {
             write!(f, "{days}d")?;
         }
         if days == 0 || !rest.is_zero() { f.write_str(&format_duration(rest)) } else { Ok(()) }

@@ -1,4 +1,4 @@
-//! Converts between work and journals. An export is a journal with one more field, `history`, so release 0.1.0 reads it too.
+//! Converts between work and journals. An export is a journal with one more field, `history`.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! One version of the work as a whole file. Exports and links have this format, and release 0.1.0 stores and sends it.
+//! One version of the work as a whole file. Exports and links have this format.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@
 //! - `cursor`: how a running lab adds entries. `field`: one field of the snapshot in all versions.
 //! - `history`: attempts and commands as the student sees them, and the targets of undo and redo.
 //! - `choice`: the one function that decides which work counts.
-//! - `journal`: one version as a whole file, the format of release 0.1.0; `exchange` imports and exports it.
+//! - `journal`: one version as a whole file, the format of exports; `exchange` imports and exports it.
 //! - `limits`: the size of work, and pruning. `file`: work on a disk. `release`: the stamp of each file.
 //!
 //! Invariants: an entry never changes, and only pruning removes one. Merging gives the same result in any order, however

@@ -12,7 +12,7 @@ use labkit_text::{Text, text};
 use semver::Version;
 use serde::{Deserialize, Serialize};
 
-/// A submission has its stamp in a comment, because graders of release 0.1.0 refuse unknown fields.
+/// A submission has its stamp in a comment, which every release finds even if it cannot parse the rest.
 const COMMENT_PREFIX: &str = "# madeWith: ";
 
 static BUILD: OnceLock<&str> = OnceLock::new();
