@@ -38,7 +38,12 @@ const [PAPER, SEEN] = ["paper", "seen"].map((name) => `${keyOf(null)}:practice-e
 export function readPaper() {
   try {
     const paper = JSON.parse(stored(PAPER) ?? "null");
-    return paper?.attempt && Array.isArray(paper.questions) ? paper : null;
+    if (!paper?.attempt || !Array.isArray(paper.questions)) return null;
+    for (const { result } of paper.questions) {
+      // Up to release 0.2.0, a miss had only the text `found`.
+      for (const miss of result?.misses ?? []) miss.finding ??= { says: miss.found };
+    }
+    return paper;
   } catch {
     return null;
   }

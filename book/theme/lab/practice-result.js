@@ -3,7 +3,7 @@
 import { localized, t } from "../book/messages.js";
 import { bookUrl, element } from "../book/page.js";
 import { checkTitle, verdictMark } from "./check-list.js";
-import { button, icon, messageOf, prose, proseWithLines } from "./controls.js";
+import { button, icon, messageOf, prose } from "./controls.js";
 import { findingView } from "./finding.js";
 import { linkToExport } from "./link.js";
 import { askAboutQuestion } from "./practice-engine.js";
@@ -88,9 +88,9 @@ function paragraphOf(text) {
 }
 
 /** @param {Miss} miss */
-function missItem({ title, found, finding }) {
-  const details = finding ? [findingView(finding, { hasTerminal: false })] : proseWithLines(localized(found));
-  return element("li", {}, element("strong", {}, ...checkTitle(title)), " ", ...details);
+function missItem({ title, finding }) {
+  const details = findingView(finding, { hasTerminal: false });
+  return element("li", {}, element("strong", {}, ...checkTitle(title)), " ", details);
 }
 
 /** Opens a copy of the reader's cluster in the original lab, which has the checks. @param {Host} host @param {Paper} paper @param {number} number */

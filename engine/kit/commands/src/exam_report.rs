@@ -240,10 +240,7 @@ impl Entry<'_> {
         }
         for miss in &self.question.misses {
             screen.print_indented("    ", &miss.title);
-            match &miss.finding {
-                Some(finding) => screen.print_lines(finding_lines(screen, finding, "      ")),
-                None => screen.print_indented("      ", &miss.found),
-            }
+            screen.print_lines(finding_lines(screen, &miss.finding, "      "));
         }
         if let Some(explanation) = self.explanation() {
             print_heading(text!("How to solve it"));

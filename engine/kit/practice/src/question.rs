@@ -40,12 +40,24 @@ pub struct QuestionResult {
 
 /// A check that has failed.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(from = "StoredMiss")]
 pub struct Miss {
     pub title: Text,
-    pub found: Text,
-    /// A report of an earlier release has only `found`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub finding: Option<Finding>,
+    pub finding: Finding,
+}
+
+/// Up to release 0.2.0, a miss had only the text `found`.
+#[derive(Deserialize, JsonSchema)]
+struct StoredMiss {
+    title: Text,
+    found: Option<Text>,
+    finding: Option<Finding>,
+}
+
+impl From<StoredMiss> for Miss {
+    fn from(StoredMiss { title, found, finding }: StoredMiss) -> Miss {
+        Miss { title, finding: finding.unwrap_or(Finding { says: found, ..Finding::default() }) }
+    }
 }
 
 /// Returns the files of the lab in `folder` without its checks, hints and solutions.
@@ -88,8 +100,7 @@ impl QuestionResult {
         let failed = checks.filter(|check| !check.verdict.is_good() && check.verdict != Verdict::Skipped);
         let misses = failed.map(|check| Miss {
             title: check.title.clone(),
-            found: check.actual_text(),
-            finding: check.finding.clone(),
+            finding: check.finding.clone().unwrap_or_default(),
         });
         let (drawn, _) = lab.draw_variants(Seed(seed));
         Ok(QuestionResult {

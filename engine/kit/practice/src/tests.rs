@@ -174,3 +174,10 @@ fn a_drill_is_found_by_any_spelling_of_its_number() {
     }
     assert!(find_drill(&drills, "barn-42").is_err());
 }
+
+#[test]
+fn a_miss_with_only_a_text_gets_it_as_its_finding() {
+    let stored = json!({"lab": "q-key", "misses": [{"title": "The key exists", "found": "no key"}]});
+    let question: Question = serde_json::from_value(stored).unwrap();
+    assert_eq!(question.misses[0].finding.says.as_ref().unwrap().en, "no key");
+}
