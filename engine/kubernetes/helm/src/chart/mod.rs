@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use labkit_api::json::Json;
-use labkit_kubectl::formats::{decode_text, parse_yaml};
+use labkit_kubectl::formats::parse_yaml;
 use semver::Version;
 use serde_json::{Value, json};
 
@@ -161,10 +161,11 @@ impl Chart {
 
 /// Decodes UTF-8, or UTF-16 with a byte order mark.
 pub(crate) fn decode(path: &str, bytes: &[u8]) -> Result<String> {
-    if str::from_utf8(bytes).is_err() && !matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
+    let (text, _, has_errors) = encoding_rs::UTF_8.decode(bytes);
+    if has_errors {
         return Err(error!("{path} is not UTF-8 text. Save it with the encoding UTF-8"));
     }
-    Ok(decode_text(bytes))
+    Ok(text.into_owned())
 }
 
 /// Whether a path stays inside the folder in which it starts.
