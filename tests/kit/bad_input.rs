@@ -109,7 +109,7 @@ fn malicious_files_are_refused() {
     check_bytes("- ".repeat(10_000), "levels deep");
     check_bytes("[".repeat(10_000), "");
     check_bytes("{a: ".repeat(10_000), "");
-    check_bytes(b"title: \xff\xfe".to_vec(), "byte 0xff is not UTF-8");
+    check_bytes(b"title: \xff\xfe".to_vec(), "the file is not UTF-8");
     check_bytes("", "the file is empty");
     check_bytes("\u{feff}", "the file is empty");
     check_bytes("a: .nan\n", "");

@@ -7,66 +7,99 @@ use labkit_grader::counted_version;
 use labkit_grader::run::Replayer;
 use labkit_live::session::{load_submission, load_submission_in_lab};
 use labkit_local::course_files::{FolderFiles, with_folder};
+use labkit_replay::GradeOptions;
 use labkit_screen::{Failure, Screen};
 use labkit_submissions::SubmissionFiles;
-use labkit_submissions::commands::find_command;
-use labkit_submissions::manifests::FoundHomework;
-use labkit_submissions::sources::find_sources;
+use labkit_submissions::commands::FoundCommand;
+use labkit_submissions::kept::Kept;
+use labkit_submissions::upload::{Assembled, Form, FoundWork, manifests_count, read_upload};
 use labkit_text::{Text, text};
 
-/// Loads a student's submission from a folder, a ZIP file or a single file. It may consist of the sources of programs, of
-/// manifests, or of a submission.yaml. Of an export, the replayer finds the version that counts.
-pub fn read_submission(screen: &Screen, path: &Path, replayer: &Replayer<'_>) -> Result<Submission, Failure> {
+/// A submission, with the warnings for its report.
+pub struct NamedSubmission {
+    pub submission: Submission,
+    pub warnings: Vec<Text>,
+}
+
+/// Loads the work that `labkit grade` would count in a folder, a ZIP file or a single file. `seed_of` selects the variants
+/// with which a `submission.yaml` and the manifests beside it are compared.
+pub fn read_submission(
+    screen: &Screen,
+    path: &Path,
+    replayer: &Replayer<'_>,
+    seed_of: impl Fn(&Submission) -> u64,
+) -> Result<NamedSubmission, Failure> {
     let lab = replayer.lab();
     let shown = path.display();
     let Ok(canonical) = path.canonicalize() else {
         let message = text!("there is no folder {shown}");
         return Err(Failure::usage(message).next(submission_help()));
     };
-    refuse_real_time_program(&canonical, lab)?;
-    if let Some(sources) = find_sources(&canonical, &[], lab) {
-        let (submission, notes) = sources.map_err(|problem| Failure::usage(text!("{shown}: {problem}")))?;
-        for note in &notes {
-            screen.print_error(note);
-        }
-        return Ok(submission);
+    let first = read_first_form(screen, path, &canonical, replayer);
+    let beside = read_upload(&canonical, &[], lab, Form::ManifestsBesideSubmission);
+    // One of the lab's own submissions applies the manifests beside it as its author intends.
+    let (FoundWork::Assembled(manifests), None) = (beside, lab_around(&canonical)) else { return first };
+    let points = |submission: &Submission| {
+        let options =
+            GradeOptions { seed: seed_of(submission), skips_timeline: true, ..GradeOptions::default() };
+        replayer.report(submission, &options).map(|report| report.points)
+    };
+    let first_points = match &first {
+        Ok(first) => points(&first.submission)?,
+        Err(_) => 0,
+    };
+    if first_points == lab.lab.points_max() || points(&manifests.submission)? <= first_points {
+        return first;
     }
-    if let Some(manifests) = FoundHomework::find(&canonical, &[], lab) {
-        for note in manifests.notes() {
-            screen.warn(note);
-        }
-        if manifests.homework.submission.steps.is_empty() {
-            return Err(Failure::usage(text!("{shown} has no manifest that can be applied")));
-        }
-        return Ok(manifests.homework.submission);
-    }
-    read_submission_file(screen, path, &canonical, replayer)
+    let mut named = NamedSubmission::of_assembled(screen, *manifests);
+    named.warnings.push(manifests_count());
+    Ok(named)
 }
 
-/// Fails if the submission is a program that runs as a process of its own, which only `labkit trial` can grade.
-fn refuse_real_time_program(canonical: &Path, lab: &LabFolder) -> Result<(), Failure> {
-    let Some(Ok(controller)) = find_command(canonical, &[], lab) else { return Ok(()) };
-    let file = controller.command.file;
-    let command = controller.command.run.join(" ");
-    let failure = Failure::usage(text!("{file} runs in real time, so it is not replayed"));
-    Err(failure.next(format!("labkit trial --lab {} -- {command}", lab.name())))
+impl NamedSubmission {
+    fn new(submission: Submission, kept: Kept) -> NamedSubmission {
+        NamedSubmission { submission, warnings: kept.guesses.into_iter().map(|guess| guess.notice).collect() }
+    }
+
+    fn of_assembled(screen: &Screen, found: Assembled) -> NamedSubmission {
+        found.notes.iter().for_each(|note| screen.warn(note));
+        NamedSubmission::new(found.submission, found.kept)
+    }
 }
 
-/// Loads a submission.yaml. Messages name it by `path`, as the user has typed it.
-fn read_submission_file(
+/// Loads the form of work that the lab takes first. Messages name it by `path`, as the user has typed it.
+fn read_first_form(
     screen: &Screen,
     path: &Path,
     canonical: &Path,
     replayer: &Replayer<'_>,
-) -> Result<Submission, Failure> {
+) -> Result<NamedSubmission, Failure> {
     let lab = replayer.lab();
     let shown = path.display();
     let is_archive = canonical.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
     let is_container = canonical.is_dir() || is_archive;
-    let files = if is_container {
-        SubmissionFiles::find(canonical, lab.name())
-    } else {
-        SubmissionFiles::file(canonical)
+    let files = match read_upload(canonical, &[], lab, Form::Any) {
+        FoundWork::Command(FoundCommand { command, .. }, _) => {
+            let failure =
+                Failure::usage(text!("{file} runs in real time, so it is not replayed", file = command.file));
+            return Err(failure.next(format!(
+                "labkit trial --lab {} -- {}",
+                lab.name(),
+                command.run.join(" ")
+            )));
+        }
+        FoundWork::Assembled(found) => {
+            let named = NamedSubmission::of_assembled(screen, *found);
+            if named.submission.steps.is_empty() {
+                return Err(Failure::usage(text!("{shown} has no manifest that can be applied")));
+            }
+            return Ok(named);
+        }
+        FoundWork::Invalid(problem) => return Err(Failure::usage(text!("{shown}: {problem}"))),
+        // A file that the user has named may have any name, and may refer to the files beside it.
+        FoundWork::Files(_) | FoundWork::Missing(_) if !is_container => SubmissionFiles::file(canonical),
+        FoundWork::Files(all) => SubmissionFiles::only(all),
+        FoundWork::Missing(problem) => Err(problem),
     };
     let files =
         files.map_err(|problem| Failure::usage(text!("{shown}: {problem}")).next(submission_help()))?;
@@ -81,7 +114,14 @@ fn read_submission_file(
             None => load_submission(&files, "", &lab.lab),
         },
     };
-    read.map_err(|problems| Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
+    let kept = files.kept(canonical, &[]);
+    match read {
+        Ok(submission) => Ok(NamedSubmission::new(submission, kept)),
+        Err(problems) => {
+            kept.guesses.iter().for_each(|guess| screen.warn(&guess.notice));
+            Err(Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
+        }
+    }
 }
 
 /// Whether the submission at `path` is one of the lab's own, whose templates are filled in.

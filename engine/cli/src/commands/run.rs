@@ -17,12 +17,12 @@ use labkit_real_cluster::require_portable_steps;
 use labkit_replay::{GradeOptions, Grading, Keep, RunHistory, grade};
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_write};
-use labkit_text::text;
+use labkit_text::{Text, text};
 
 use super::grade::{IsolationArguments, install_interrupt_flag};
 use crate::arguments::Global;
 use crate::cluster_runs::LabOnClusters;
-use crate::commands::named_submission::{is_authors, read_submission};
+use crate::commands::named_submission::{NamedSubmission, is_authors, read_submission};
 use crate::progress_bar::Progress;
 use crate::real_cluster::BuildArguments;
 use crate::{course, parallel, real_cluster};
@@ -84,10 +84,13 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
         require_checks(&lab.folder)?;
         jobs.push(Job::new(screen, global, arguments, lab)?);
     }
-    let reports = match &arguments.cluster {
+    let mut reports = match &arguments.cluster {
         Some(context) => grade_on_cluster(screen, arguments, context, &jobs)?,
         None => grade_in_simulation(screen, arguments, &jobs)?,
     };
+    for (job, report) in jobs.iter().zip(&mut reports) {
+        report.warnings.extend(job.warnings.iter().cloned());
+    }
     show(screen, arguments, &reports)?;
     Ok(exit(&reports))
 }
@@ -165,6 +168,15 @@ pub fn exit(reports: &[Report]) -> Exit {
     }
 }
 
+fn seed(arguments: &RunArguments, lab: &str, submission: &Submission) -> u64 {
+    // A named student's own seed replaces the one that the submission has recorded.
+    match (arguments.seed, arguments.student.as_deref(), &submission.played) {
+        (Some(seed), _, _) => seed,
+        (None, None, Some(played)) => played.seed(lab),
+        (None, student, _) => starting_seed(lab, student),
+    }
+}
+
 /// A report, with the run for `labkit timeline` if it is the last one.
 type Graded = (Report, Option<RunHistory>);
 
@@ -172,6 +184,8 @@ type Graded = (Report, Option<RunHistory>);
 struct Job<'a> {
     lab: &'a SelectedLab,
     submission: Submission,
+    /// What reading the submission adds to the report.
+    warnings: Vec<Text>,
     /// The name of the submission in the report.
     name: String,
     /// Whether the submission is a student's, and not one of the lab's own.
@@ -190,7 +204,9 @@ impl<'a> Job<'a> {
     ) -> Result<Job<'a>, Failure> {
         if let Some(folder) = &arguments.submission {
             let replayer = arguments.isolation.replayer(screen, global, &arguments.labs[0], found, folder)?;
-            let submission = read_submission(screen, folder, &replayer)?;
+            let seed_of = |submission: &Submission| seed(arguments, found.folder.name(), submission);
+            let NamedSubmission { submission, warnings } =
+                read_submission(screen, folder, &replayer, seed_of)?;
             if submission.script.is_some() {
                 let message = text!("this submission is a script, which `labkit run` does not run");
                 return Err(Failure::usage(message).next("labkit grade LAB DIR --allow-scripts"));
@@ -200,6 +216,7 @@ impl<'a> Job<'a> {
                 lab: found,
                 is_students: !is_authors(folder, &submission, &found.folder),
                 submission,
+                warnings,
                 name: name.unwrap_or_else(|| "submission".to_owned()),
                 replayer: Some(replayer),
             });
@@ -218,6 +235,7 @@ impl<'a> Job<'a> {
         Ok(Job {
             lab: found,
             submission: submission.clone(),
+            warnings: Vec::new(),
             name: name.to_owned(),
             is_students: false,
             replayer: None,
@@ -225,18 +243,11 @@ impl<'a> Job<'a> {
     }
 
     fn options(&self, arguments: &RunArguments) -> GradeOptions {
-        let lab = &self.lab.folder;
-        let student = arguments.student.as_deref();
-        let mut seed = arguments.seed;
-        // A named student's own seed replaces the one that the submission has recorded.
-        if seed.is_none() && student.is_none() {
-            seed = self.submission.played.as_ref().map(|played| played.seed(lab.name()));
-        }
         GradeOptions {
-            seed: seed.unwrap_or_else(|| starting_seed(lab.name(), student)),
+            seed: seed(arguments, self.lab.folder.name(), &self.submission),
             trusted: !self.is_students,
             submission: self.name.clone(),
-            student: student.map(str::to_owned),
+            student: arguments.student.clone(),
             // start/ contains open questions. Their answers must not be revealed.
             reveal_answers: self.name == "solution" && !self.is_students,
             live_seeds_only: false,

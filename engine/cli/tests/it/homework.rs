@@ -207,3 +207,12 @@ fn a_solution_of_manifests_can_declare_what_is_equivalent() {
     );
     home.run(&["run", "./menu", "--solution"]).exits_with(0);
 }
+
+#[test]
+fn run_counts_manifests_that_earn_more_than_the_submission_beside_them() {
+    let home = home_with_lab();
+    home.write("kim/app.yaml", format!("{DEPLOYMENT}---\n{NAMESPACE}"));
+    home.write("kim/submission.yaml", "apiVersion: labkit.dev/v1\nkind: Submission\nlab: menu\n");
+    let ran = home.run(&["run", "./menu", "--submission", "kim"]).exits_with(0);
+    ran.out_has(&["3/3", "the manifests count"]);
+}

@@ -108,7 +108,11 @@ fn attack_by_files(attacks: &mut Attacks) {
 }
 
 fn attack_by_text(attacks: &mut Attacks) {
-    attacks.bytes("not-utf-8", Refused, [HEAD.as_bytes(), b"answers: {victim: \xff\xfe}"].concat());
+    attacks.bytes(
+        "not-utf-8",
+        Refused,
+        ["\u{feff}".as_bytes(), HEAD.as_bytes(), b"answers: {victim: \xff\xfe}"].concat(),
+    );
     attacks.bytes("utf-16", Refused, HEAD.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>());
     attacks.submission("nul-in-an-answer", Refused, "answers: {victim: \"etcd1\0\"}\nsteps: \0");
     attacks.submission("alias-bomb", Refused, format!("steps: []\nanswers:\n{}", bomb(12, "  ")));

@@ -15,6 +15,7 @@ mod courses;
 mod demonstration;
 mod drills;
 mod editor;
+mod encodings;
 #[cfg(feature = "book")]
 mod engine_module;
 mod environments;

@@ -40,7 +40,7 @@ fn right_submission(lab: &LabFolder, student: &str) -> String {
     let (_, values) = lab.draw_variants(Seed(student_seed("dice", student)));
     let number = values["number"].to_string();
     let (thousands, rest) = number.split_at(number.len() - 3);
-    format!("{HEAD}# 답\nanswers: {{number: \"{thousands},{rest}\"}}\n")
+    format!("{HEAD}# 문제의 답입니다\nanswers: {{number: \"{thousands},{rest}\"}}\n")
 }
 
 pub fn zipped(files: &[(&str, &[u8])]) -> Vec<u8> {
@@ -80,8 +80,8 @@ fn deform(case: usize, student: &str, text: &str) -> (String, Vec<u8>) {
         11 => (format!("{apart}/submission.yaml"), plain),
         12 => (format!("{student}.zip"), packed()),
         13 => (format!("{student} (1).yaml"), plain),
-        // The remaining cases are unreadable. Their reports must say why.
         14 => (format!("{student}/submission.yaml"), encoding_rs::EUC_KR.encode(text).0.into_owned()),
+        // The remaining cases are unreadable. Their reports must say why.
         15 => (format!("{student}/submission.docx"), packed()),
         16 => (format!("{student}/homework.egg"), b"EGGA".to_vec()),
         _ => (
@@ -93,7 +93,6 @@ fn deform(case: usize, student: &str, text: &str) -> (String, Vec<u8>) {
 
 fn expected_problem(case: usize) -> Option<&'static str> {
     match case {
-        14 => Some("CP949"),
         15 => Some("submission.docx"),
         16 => Some("homework.egg is in an archive format"),
         17 => Some("a tab"),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_notation::document::decode_leniently;
+use labkit_notation::document::decode;
 
 use crate::LabFiles;
 
@@ -78,7 +78,7 @@ fn merge(earlier: &[u8], present: &[u8], new: &[u8]) -> Option<Vec<u8>> {
     if let Ok(merged) = diffy::merge_bytes(earlier, present, new) {
         return Some(merged);
     }
-    let text = |bytes: &[u8]| Some(decode_leniently("", bytes).ok()?.replace("\r\n", "\n"));
+    let text = |bytes: &[u8]| decode("", bytes).ok();
     let merged = diffy::merge(&text(earlier)?, &text(present)?, &text(new)?).ok()?;
     let line_end = if present.contains(&b'\r') { "\r\n" } else { "\n" };
     Some(merged.replace('\n', line_end).into_bytes())

@@ -6,7 +6,7 @@ use std::sync::{Once, OnceLock};
 
 use labkit_course::LabFolder;
 use labkit_replay::report::empty;
-use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
+use labkit_reports::report::{ClassReport, GradedSubmission, Guess, Outcome, Source};
 use labkit_submissions::kept::Kept;
 use labkit_text::Text;
 use parking_lot::Mutex;
@@ -177,11 +177,21 @@ fn store(
     notes.retain(|note| !problems.contains(note));
     notes.extend(problems);
     report.warnings.extend(warnings);
+    let guesses = guesses(submitted, kept);
+    report.warnings.extend(guesses.iter().map(|guess| guess.notice.clone()));
     let graded = GradedSubmission::of(&report, outcome, notes);
     let source = with_commit_time(submitted, source, kept);
     let lab_digest = Some(format!("{:016x}", lab.digest()));
-    let mut graded =
-        GradedSubmission { source, lab_digest, points_as_played, work, choice, failed_replay, ..graded };
+    let mut graded = GradedSubmission {
+        source,
+        lab_digest,
+        points_as_played,
+        work,
+        choice,
+        failed_replay,
+        guesses,
+        ..graded
+    };
     graded.divergence = divergence.or(graded.divergence);
     // A class's history grows, so only the version that counts identifies the work.
     let version =
@@ -198,6 +208,20 @@ fn store(
     let reports = Reports { report: &report, claim: claim.as_ref(), picture: picture.as_deref(), kept };
     let error = results.and_then(|results| results.write_reports(submitted, &mut graded, &reports).err());
     (graded, error)
+}
+
+/// Returns the guesses of encodings. A copy cannot show them all, so those that are stored with it apply.
+fn guesses(submitted: &StudentSubmission, kept: Option<&Kept>) -> Vec<Guess> {
+    let mut guesses = submitted.guesses.clone();
+    if submitted.is_kept && !guesses.is_empty() {
+        return guesses;
+    }
+    for guess in kept.iter().flat_map(|kept| &kept.guesses) {
+        if !guesses.contains(guess) {
+            guesses.push(guess.clone());
+        }
+    }
+    guesses
 }
 
 /// Returns the source of a submission. If no platform reports its time, its repository may.

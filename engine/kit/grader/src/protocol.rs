@@ -11,11 +11,11 @@ use labkit_replay::GradeOptions;
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
 use labkit_submissions::kept::Kept;
+use labkit_submissions::upload::Form;
 use labkit_text::{Language, Text};
 use labkit_work::Version;
 use serde::{Deserialize, Serialize};
 
-use crate::class::Form;
 use crate::grade_result::Replay;
 use crate::history::History;
 use crate::variants::Assignment;

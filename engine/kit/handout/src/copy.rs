@@ -12,7 +12,7 @@ use labkit_course::{
     is_of_solutions, join, merged_definition,
 };
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::{decode_leniently, to_yaml};
+use labkit_notation::document::{decode, to_yaml};
 use labkit_text::text;
 
 use crate::definition::{Answers, Definition, Handout};
@@ -221,8 +221,7 @@ impl<'a> CourseCopy<'a> {
         let Some(reader) = self.reader_of(path) else { return Ok(false) };
         let bytes = read(self.source, path)?;
         if path.ends_with(".md") {
-            let text =
-                decode_leniently(path, &bytes).map_err(|problem| HandoutError::Invalid(vec![problem]))?;
+            let text = decode(path, &bytes).map_err(|problem| HandoutError::Invalid(vec![problem]))?;
             self.add_page(path, &text, reader);
         } else {
             self.files.insert(path.to_owned(), bytes);

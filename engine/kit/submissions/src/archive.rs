@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::io::{self, ErrorKind, Read, Seek};
 
-use encoding_rs::EUC_KR;
+use labkit_notation::document::{Decoded, to_text};
 use labkit_text::text;
 use zip::ZipArchive;
 use zip::result::ZipError;
@@ -25,6 +25,8 @@ impl<T: Read + Seek> Source for T {}
 pub struct Archive {
     zip: RefCell<ZipArchive<Box<dyn Source>>>,
     entries: BTreeMap<String, PackedEntry>,
+    /// The encoding of the names, if it was guessed.
+    pub guess: Option<&'static str>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -48,11 +50,16 @@ impl Archive {
             let message = text!("a ZIP file with more than {ENTRIES_MAX} files");
             return Err(message.into_io_error(ErrorKind::FileTooLarge));
         }
+        let legacy = decode_legacy_names(&zip)?;
+        let mut legacy_names = legacy.text.split('\n').skip(1);
         let mut entries = BTreeMap::new();
         for index in 0..zip.len() {
             let entry = zip.by_index_data(index).map_err(io_error)?;
-            let raw = entry.name_raw();
-            let kind = if entry.is_dir() || raw.ends_with(b"/") || raw.ends_with(b"\\") {
+            let name = match str::from_utf8(entry.name_raw()) {
+                Ok(name) => name,
+                Err(_) => legacy_names.next().expect("each such name has a line"),
+            };
+            let kind = if name.ends_with(['/', '\\']) {
                 EntryKind::Folder
             } else if entry.is_symlink() {
                 EntryKind::Link
@@ -60,11 +67,11 @@ impl Archive {
                 EntryKind::File
             };
             entries.insert(
-                normalize_path(raw),
+                normalize_path(name),
                 PackedEntry { index, kind, size: entry.size(), checksum: entry.crc32() },
             );
         }
-        Ok(Archive { zip: RefCell::new(zip), entries })
+        Ok(Archive { zip: RefCell::new(zip), entries, guess: legacy.guess })
     }
 
     /// Lists a folder. The empty path is the root of the archive.
@@ -119,21 +126,26 @@ impl Archive {
 
 /// Normalizes a path to `/` as separator. An absolute path gets a leading `..`, so that it is refused like other paths
 /// that lead out of the archive.
-fn normalize_path(raw: &[u8]) -> String {
-    let name = decode_name(raw).replace('\\', "/");
+fn normalize_path(name: &str) -> String {
+    let name = name.replace('\\', "/");
     let root = name.starts_with('/').then_some("..");
     let parts = name.split('/').filter(|part| !part.is_empty() && *part != ".");
     root.into_iter().chain(parts).collect::<Vec<_>>().join("/")
 }
 
-/// Decodes the name of an entry. Older Windows programs write it in the local code page without declaring that, so Korean
-/// is tried after UTF-8.
-fn decode_name(raw: &[u8]) -> String {
-    if let Ok(name) = std::str::from_utf8(raw) {
-        return name.to_owned();
+/// Decodes the names that are not UTF-8, one in each line. Windows writes them in the local code page without declaring
+/// it, and together they give a better guess than each alone.
+fn decode_legacy_names(zip: &ZipArchive<Box<dyn Source>>) -> io::Result<Decoded> {
+    let mut lines = Vec::new();
+    for index in 0..zip.len() {
+        let entry = zip.by_index_data(index).map_err(io_error)?;
+        if str::from_utf8(entry.name_raw()).is_err() {
+            // The line break comes first, so that no name is taken for a byte order mark.
+            lines.push(b'\n');
+            lines.extend(entry.name_raw().iter().filter(|byte| !byte.is_ascii_control()));
+        }
     }
-    let korean = EUC_KR.decode_without_bom_handling_and_without_replacement(raw);
-    korean.unwrap_or_else(|| String::from_utf8_lossy(raw)).into_owned()
+    Ok(to_text(&lines))
 }
 
 /// Converts an error to one whose message a student can understand.

@@ -30,7 +30,11 @@ pub struct FoundCommand {
 
 /// Finds the controller in an upload. An unchanged skeleton does not count. Returns `None` if there is no such file,
 /// or if the student has also submitted work in JavaScript or from a running lab.
-pub fn find_command(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<Result<FoundCommand, Text>> {
+pub(crate) fn find_command(
+    path: &Path,
+    beside: &[OsString],
+    lab: &LabFolder,
+) -> Option<Result<FoundCommand, Text>> {
     let (program, command) =
         lab.lab.cluster.programs.iter().find_map(|(name, spec)| Some((name, spec.command.as_ref()?)))?;
     let all = located::list(path, beside, |_| true);
@@ -118,7 +122,9 @@ fn read(Located { tree, file, .. }: &Located) -> Result<String, Text> {
     let name = display_path(&file.path);
     let text = match tree.read(&file.at, FILE_BYTES_MAX + 1) {
         Ok(bytes) if bytes.len() as u64 > FILE_BYTES_MAX => Err(text!("the file is larger than 1 MiB")),
-        Ok(bytes) => decode_leniently(&name, &bytes).map_err(|problem| problem.message),
+        Ok(bytes) => {
+            decode_leniently(&name, &bytes).map(|decoded| decoded.text).map_err(|problem| problem.message)
+        }
         Err(error) => Err(unreadable(&error)),
     };
     text.map_err(|problem| text!("{name}: {problem}"))

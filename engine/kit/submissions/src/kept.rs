@@ -2,15 +2,18 @@
 //! file with the files that grading has read.
 
 use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::io::{Cursor, Read, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use labkit_reports::report::Guess;
 use serde::{Deserialize, Serialize};
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
+use crate::guesses;
 use crate::limits::{FILES_MAX, SUBMISSION_BYTES_MAX};
 
 /// The copy of a submission, in the form in which a worker sends it to the grader.
@@ -20,6 +23,7 @@ pub struct Kept {
     zip: String,
     /// Where the files are in the student's folder.
     pub paths: Vec<String>,
+    pub guesses: Vec<Guess>,
 }
 
 /// A file of a submission.
@@ -37,10 +41,15 @@ impl Kept {
     }
 
     /// Keeps several files. The keys of `files` are their paths in the submission.
-    pub fn of(files: &BTreeMap<String, KeptFile>) -> Kept {
+    pub(crate) fn of(files: &BTreeMap<String, KeptFile>) -> Kept {
         let plain = files.iter().map(|(name, file)| (name.trim_start_matches("./"), file.content.as_slice()));
         let paths = files.values().map(|file| file.path.to_string_lossy().into_owned());
-        Kept { zip: STANDARD.encode(zipped(plain.collect())), paths: paths.collect() }
+        Kept { zip: STANDARD.encode(zipped(plain.collect())), paths: paths.collect(), guesses: Vec::new() }
+    }
+
+    /// Keeps the files that were read from the upload at a path, with the guesses about their encodings.
+    pub(crate) fn of_upload(path: &Path, beside: &[OsString], files: &BTreeMap<String, KeptFile>) -> Kept {
+        Kept { guesses: guesses::of_upload(path, beside, files), ..Kept::of(files) }
     }
 
     /// Adds the files of another copy, unless this one has files of their names.
@@ -48,7 +57,11 @@ impl Kept {
         let (mut files, own) = (other.files(), self.files());
         files.extend(own);
         let plain = files.iter().map(|(name, content)| (name.as_str(), content.as_slice()));
-        Kept { zip: STANDARD.encode(zipped(plain.collect())), paths: [self.paths, other.paths].concat() }
+        Kept {
+            zip: STANDARD.encode(zipped(plain.collect())),
+            paths: [self.paths, other.paths].concat(),
+            guesses: [self.guesses, other.guesses].concat(),
+        }
     }
 
     fn files(&self) -> BTreeMap<String, Vec<u8>> {

@@ -1,6 +1,7 @@
 //! Finds a submission in a folder, a file or a ZIP file, in the many forms in which learning platforms, operating
 //! systems and browsers save it. `labkit grade` and `labkit run --submission` use it.
 //!
+//! - [`upload`]: decides which form of work an upload has. [`guesses`]: the encodings that were guessed on the way.
 //! - [`SubmissionFiles`]: a `submission.yaml` with its files. `recognition`: which files can be one. `choice`: which of
 //!   them counts. `layout`: tells a student's folder from that of a class.
 //! - `found_file`: lists the files of an upload, within the `limits`.
@@ -22,6 +23,7 @@ mod choice;
 pub mod commands;
 pub mod file_tree;
 mod found_file;
+pub mod guesses;
 pub mod kept;
 mod layout;
 mod limits;
@@ -39,6 +41,7 @@ pub mod survey;
 mod tests;
 pub mod time;
 pub mod unpack;
+pub mod upload;
 
 #[cfg(test)]
 use labkit_test_translations as _;

@@ -7,7 +7,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{Homework, LabFolder};
-use labkit_notation::document::decode_leniently;
+use labkit_notation::document::to_text;
 use labkit_notation::manifests::{
     MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, has_manifest_ending, mentions_object, precedence,
 };
@@ -21,6 +21,7 @@ use crate::printable::readable;
 use crate::recognition::is_submission_name;
 use crate::repository::Repository;
 use crate::survey::{outline, survey};
+use crate::upload::Assembled;
 
 /// Maximum number of notes about the files of one student.
 const NOTES_MAX: usize = 100;
@@ -31,73 +32,59 @@ const BASE_CHAIN_MAX: usize = 8;
 /// The number of bytes that show whether a file with another ending is a manifest.
 const BEGINNING_BYTES: u64 = 1024;
 
-/// The manifests of one student.
-#[derive(Debug)]
-pub struct FoundHomework {
-    pub homework: Homework,
-    pub files: Vec<ManifestFile>,
-    /// The files that were read, as a gradebook keeps them.
-    pub kept: Kept,
+/// Returns `None` if there is no manifest for the lab, or if there is a `submission.yaml` for it.
+pub(crate) fn find_homework(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<Assembled> {
+    if !Homework::is_taken_by(&lab.lab) || has_submission_for(path, beside, lab) {
+        return None;
+    }
+    assemble(UploadFiles::of(path, beside), path, beside, lab)
 }
 
-impl FoundHomework {
-    /// Returns `None` if there is no manifest for the lab, or if there is a `submission.yaml` for it.
-    pub fn find(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<FoundHomework> {
-        if !Homework::is_taken_by(&lab.lab) || has_submission_for(path, beside, lab) {
-            return None;
-        }
-        FoundHomework::among(UploadFiles::of(path, beside), lab)
+/// Returns the manifests of an upload that also has a `submission.yaml` for the lab.
+pub(crate) fn find_beside_submission(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<Assembled> {
+    if !Homework::is_taken_by(&lab.lab) || !has_submission_for(path, beside, lab) {
+        return None;
     }
+    let mut upload = UploadFiles::list(path, beside);
+    upload.manifests.retain(|located| !is_submission_of(located, lab.name()));
+    upload.leave_out_labkit_folders();
+    assemble(upload, path, beside, lab).filter(|found| !found.submission.steps.is_empty())
+}
 
-    /// Returns the manifests of an upload that also has a `submission.yaml` for the lab.
-    pub fn find_beside_submission(
-        path: &Path,
-        beside: &[OsString],
-        lab: &LabFolder,
-    ) -> Option<FoundHomework> {
-        if !Homework::is_taken_by(&lab.lab) || !has_submission_for(path, beside, lab) {
-            return None;
-        }
-        let mut upload = UploadFiles::list(path, beside);
-        upload.manifests.retain(|located| !is_submission_of(located, lab.name()));
-        upload.leave_out_labkit_folders();
-        FoundHomework::among(upload, lab).filter(|found| !found.homework.submission.steps.is_empty())
-    }
+fn assemble(mut upload: UploadFiles, path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<Assembled> {
+    upload.keep_folders_of(lab.name());
+    let files = upload.read_with_needed_files();
+    let misnamed = upload.misnamed_manifests();
+    let mut homework = match Homework::of(&lab.lab, &files) {
+        Some(homework) => homework,
+        None if misnamed.is_empty() => return None,
+        None => Homework::empty(&lab.lab),
+    };
+    homework.notes.splice(0..0, misnamed.into_iter().chain(upload.notes.clone()));
+    let kept = Kept::of_upload(path, beside, &upload.kept_files(&files));
+    Some(Assembled { notes: notes(&homework), submission: homework.submission, kept })
+}
 
-    fn among(mut upload: UploadFiles, lab: &LabFolder) -> Option<FoundHomework> {
-        upload.keep_folders_of(lab.name());
-        let files = upload.read_with_needed_files();
-        let misnamed = upload.misnamed_manifests();
-        let mut homework = match Homework::of(&lab.lab, &files) {
-            Some(homework) => homework,
-            None if misnamed.is_empty() => return None,
-            None => Homework::empty(&lab.lab),
-        };
-        homework.notes.splice(0..0, misnamed.into_iter().chain(upload.notes.clone()));
-        Some(FoundHomework { homework, kept: upload.kept(&files), files })
+/// Says what is not applied, broken files first.
+fn notes(homework: &Homework) -> Vec<Text> {
+    let problems = homework.problems.iter().map(|problem| {
+        let place = format!("{}:{}", problem.file, problem.line);
+        text!("{place} is not applied: {error}", error = problem.message)
+    });
+    let mut notes: Vec<Text> = problems.chain(homework.notes.iter().cloned()).collect();
+    let more = notes.len().saturating_sub(NOTES_MAX);
+    notes.truncate(NOTES_MAX);
+    if more > 0 {
+        notes.push(text!("and {more} more"));
     }
-
-    /// Says what is not applied, broken files first.
-    pub fn notes(&self) -> Vec<Text> {
-        let problems = self.homework.problems.iter().map(|problem| {
-            let place = format!("{}:{}", problem.file, problem.line);
-            text!("{place} is not applied: {error}", error = problem.message)
-        });
-        let mut notes: Vec<Text> = problems.chain(self.homework.notes.iter().cloned()).collect();
-        let more = notes.len().saturating_sub(NOTES_MAX);
-        notes.truncate(NOTES_MAX);
-        if more > 0 {
-            notes.push(text!("and {more} more"));
-        }
-        notes.iter().map(|note| note.map(|note| note.replace(char::is_control, "\u{fffd}"))).collect()
-    }
+    notes.iter().map(|note| note.map(|note| note.replace(char::is_control, "\u{fffd}"))).collect()
 }
 
 /// The manifests at a path that a lab's author has given, found by the same rules as a student's.
 pub struct FoundManifests {
     /// Their paths are relative to the folder or the ZIP file.
     pub files: Vec<ManifestFile>,
-    /// Which manifests are not among the files, and why.
+    /// Which manifests are not among the files, and whose encoding is guessed.
     pub notes: Vec<Text>,
 }
 
@@ -113,6 +100,7 @@ impl FoundManifests {
         }
         let mut notes = upload.misnamed_manifests();
         notes.append(&mut upload.notes);
+        notes.extend(files.iter().filter_map(|file| to_text(file.content.as_ref().ok()?).notice(&file.path)));
         FoundManifests { files, notes }
     }
 }
@@ -133,7 +121,7 @@ pub fn object_names(path: &Path) -> BTreeSet<String> {
     let found = UploadFiles::of(path, &[]).manifests;
     let mut names = BTreeSet::new();
     for bytes in found.iter().rev().take(FILES_READ_MAX).filter_map(|located| read_manifest(located).ok()) {
-        for rest in String::from_utf8_lossy(&bytes).split("\nkind:").skip(1) {
+        for rest in to_text(&bytes).text.split("\nkind:").skip(1) {
             let name = rest.split_once("name:").and_then(|(_, name)| name.split_whitespace().next());
             let kind = rest.split_whitespace().next();
             names.extend(kind.zip(name).map(|(kind, name)| format!("{kind}/{name}")));
@@ -245,8 +233,8 @@ impl UploadFiles {
         misnamed.map(note).collect()
     }
 
-    /// Returns the copy of the readable files that the grader stores.
-    fn kept(&self, files: &[ManifestFile]) -> Kept {
+    /// Returns the readable files, as the grader stores them.
+    fn kept_files(&self, files: &[ManifestFile]) -> BTreeMap<String, KeptFile> {
         let places =
             self.manifests.iter().map(|located| (readable(located.file.path.as_ref()), &located.file.at));
         let places: BTreeMap<String, &PathBuf> = places.collect();
@@ -257,7 +245,7 @@ impl UploadFiles {
                 kept.insert(file.path.clone(), KeptFile { path, content: bytes.clone() });
             }
         }
-        Kept::of(&kept)
+        kept
     }
 }
 
@@ -286,7 +274,7 @@ fn begins_as_manifest(located: &Located) -> bool {
 /// recognized as anything.
 fn text_of(located: &Located, bytes_max: u64) -> String {
     let bytes = located.tree.read(&located.file.at, bytes_max).unwrap_or_default();
-    decode_leniently("", &bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned())
+    to_text(&bytes).text
 }
 
 fn read_manifest(located: &Located) -> Result<Vec<u8>, Text> {

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use labkit_notation::document::decode_leniently;
+use labkit_notation::document::to_text;
 
 use crate::file_tree::FileTree;
 use crate::found_file::FoundFile;
@@ -57,16 +57,13 @@ pub(crate) fn candidates<'a>(tree: &FileTree, files: &'a [FoundFile]) -> Vec<&'a
 /// A student may well name a manifest `submission.yaml`.
 fn is_manifest(tree: &FileTree, file: &Path) -> bool {
     let bytes = tree.read(file, FILE_BYTES_MAX).unwrap_or_default();
-    let text = decode_leniently("", &bytes).unwrap_or_default();
+    let text = to_text(&bytes).text;
     !text.contains("labkit.dev/") && text.lines().any(|line| line.starts_with("metadata:"))
 }
 
-/// Whether a file contains a line, ignoring blanks, quotes, commas and comments. Ignoring NUL bytes makes it work for
-/// UTF-16, too.
+/// Whether a file contains a line, ignoring blanks, quotes, commas and comments.
 pub(crate) fn has_line(tree: &FileTree, file: &Path, line: &str) -> bool {
     let bytes = tree.read(file, FILE_BYTES_MAX).unwrap_or_default();
-    let plain = bytes.into_iter().filter(|byte| !matches!(byte, 0 | b' ' | b'\t' | b'"' | b'\'' | b','));
-    let plain: Vec<u8> = plain.collect();
-    let mut lines = plain.split(|byte| matches!(byte, b'\n' | b'\r'));
-    lines.any(|found| found.split(|byte| *byte == b'#').next() == Some(line.as_bytes()))
+    let plain = to_text(&bytes).text.replace([' ', '\t', '"', '\'', ','], "");
+    plain.lines().any(|found| found.split('#').next() == Some(line))
 }

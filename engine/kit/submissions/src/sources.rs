@@ -40,7 +40,7 @@ pub fn student_programs(lab: &LabFolder) -> Vec<String> {
 
 /// Makes a submission of the source files at a path, and returns it with notes for the student. Returns `None` if there
 /// is no source file for the lab, or if there is a `submission.yaml` for it.
-pub fn find_sources(
+pub(crate) fn find_sources(
     path: &Path,
     beside: &[OsString],
     lab: &LabFolder,

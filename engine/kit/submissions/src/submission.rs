@@ -9,12 +9,13 @@ use std::rc::Rc;
 
 use labkit_course::Files;
 use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::decode_leniently;
 use labkit_text::{Text, text};
 
 use crate::choice::{choose_submissions, not_found};
 use crate::file_tree::{EntryKind, FileTree, Location};
 use crate::found_file::{FoundFile, Listing, display_path, is_archive, join, list_files, unreadable, walk};
-use crate::kept::KeptFile;
+use crate::kept::{Kept, KeptFile};
 use crate::limits::{
     ALTERNATIVES_MAX, ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILE_BYTES_MAX, SUBMISSION_BYTES_MAX,
 };
@@ -42,9 +43,8 @@ pub struct SubmissionFiles {
 }
 
 impl SubmissionFiles {
-    /// Finds a lab's submission at a path, which may lead into a ZIP file.
-    pub fn find(path: &Path, lab: &str) -> Result<SubmissionFiles, Text> {
-        let mut all = SubmissionFiles::find_all(path, &[], lab)?;
+    /// Returns the only one of the submissions that were found.
+    pub fn only(mut all: Vec<SubmissionFiles>) -> Result<SubmissionFiles, Text> {
         if all.len() > 1 {
             return Err(ambiguous(&all));
         }
@@ -110,9 +110,9 @@ impl SubmissionFiles {
         Some(KeptFile { path: path.clone(), content })
     }
 
-    /// Returns the files that were read, by their path in the submission.
-    pub fn read_files(&self) -> BTreeMap<String, KeptFile> {
-        self.read.take()
+    /// Returns a copy of the files that were read from the upload at a path.
+    pub fn kept(&self, path: &Path, beside: &[OsString]) -> Kept {
+        Kept::of_upload(path, beside, &self.read.borrow())
     }
 
     /// Replaces the file names in the problems with the paths of the files that were found.
@@ -138,10 +138,9 @@ impl SubmissionFiles {
         let near = beside.filter_map(|file| Some((match_name(name, file.name())?, file)));
         near.max_by_key(|(quality, _)| *quality).map(|(_, file)| file)
     }
-}
 
-impl Files for SubmissionFiles {
-    fn read(&self, path: &str) -> io::Result<Vec<u8>> {
+    /// Reads a file as it was submitted, and adds it to the copy.
+    fn read_original(&self, path: &str) -> io::Result<Vec<u8>> {
         if path == SUBMISSION
             && let Some(file) = self.read.borrow().get(path)
         {
@@ -166,6 +165,14 @@ impl Files for SubmissionFiles {
         self.bytes_left.set(bytes_left);
         self.read.borrow_mut().insert(path.to_owned(), KeptFile { path: at, content: bytes.clone() });
         Ok(bytes)
+    }
+}
+
+impl Files for SubmissionFiles {
+    /// Returns text as UTF-8, because the loader refuses to guess. It reports any other content.
+    fn read(&self, path: &str) -> io::Result<Vec<u8>> {
+        let bytes = self.read_original(path)?;
+        Ok(decode_leniently(path, &bytes).map_or(bytes, |decoded| decoded.text.into_bytes()))
     }
 
     fn list(&self, _: &str) -> Vec<String> {

@@ -4,7 +4,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use labkit_notation::document::decode;
+use labkit_notation::document::to_text;
 use labkit_sim::seed::fnv1a;
 use serde::Deserialize;
 
@@ -82,7 +82,7 @@ fn outline_of_lab(file: &FoundFile) -> Outline {
 /// Describes a submission in JSON or YAML. One that cannot be read counts as empty: the worker reports the error.
 pub(super) fn outline(tree: &FileTree, file: &FoundFile) -> Outline {
     let bytes = read_submission(tree, &file.at).unwrap_or_default();
-    let text = decode("", &bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned());
+    let text = to_text(&bytes).text;
     let json = match text.split_once('\n') {
         Some((first, _)) if bytes.starts_with(RECORDS_START) => first,
         _ => &text,

@@ -36,11 +36,15 @@ fn folder(files: &[Packed<'_>]) -> tempfile::TempDir {
     dir
 }
 
+fn find(path: &std::path::Path) -> Result<SubmissionFiles, labkit_text::Text> {
+    SubmissionFiles::only(SubmissionFiles::find_all(path, &[], "note")?)
+}
+
 /// Checks which file is found as the submission for the lab `note`.
 #[track_caller]
 fn check(files: &[Packed<'_>], expected: &str) -> SubmissionFiles {
     let dir = folder(files);
-    let found = SubmissionFiles::find(dir.path(), "note").unwrap_or_else(|refusal| panic!("{}", refusal.en));
+    let found = find(dir.path()).unwrap_or_else(|refusal| panic!("{}", refusal.en));
     assert_eq!(found.submission.path, expected);
     assert_eq!(found.read(SUBMISSION).unwrap(), NOTE.as_bytes());
     found
@@ -48,7 +52,7 @@ fn check(files: &[Packed<'_>], expected: &str) -> SubmissionFiles {
 
 #[track_caller]
 fn check_refusal(files: &[Packed<'_>], says: &str) {
-    let refusal = SubmissionFiles::find(folder(files).path(), "note").expect_err("nothing is to be found");
+    let refusal = find(folder(files).path()).expect_err("nothing is to be found");
     assert!(refusal.en.contains(says), "{}", refusal.en);
     let words = Vec::from_iter(refusal.for_language(Language::Ko).split(' '));
     let is_english = |word: &&str| word.chars().all(|letter| letter.is_ascii_lowercase());
@@ -122,7 +126,7 @@ fn file_names_match_in_any_unicode_form() {
         (&format!("note/{apart}"), b"a"),
         ("note/Web.yml", b"b"),
     ]);
-    let found = SubmissionFiles::find(dir.path(), "note").unwrap();
+    let found = find(dir.path()).unwrap();
     assert_eq!(found.read("메모.yaml").unwrap(), b"a");
     assert_eq!(found.read("./web.yaml").unwrap(), b"b");
     assert_eq!(found.read("submission.yml").unwrap(), NOTE.as_bytes());
@@ -131,12 +135,12 @@ fn file_names_match_in_any_unicode_form() {
 
 #[test]
 fn archive_names_in_the_korean_code_page_are_decoded() {
-    let (korean, _, _) = encoding_rs::EUC_KR.encode("과제");
-    let mut zip = zipped(&[("QQQQ\\submission.yaml", NOTE.as_bytes())]);
-    while let Some(at) = zip.windows(4).position(|bytes| bytes == b"QQQQ") {
-        zip[at..at + 4].copy_from_slice(&korean);
+    let (korean, _, _) = encoding_rs::EUC_KR.encode("첫번째과제");
+    let mut zip = zipped(&[("QQQQQQQQQQ\\submission.yaml", NOTE.as_bytes())]);
+    while let Some(at) = zip.windows(10).position(|bytes| bytes == b"QQQQQQQQQQ") {
+        zip[at..at + 10].copy_from_slice(&korean);
     }
-    check(&[("a.zip", &zip)], "과제/submission.yaml");
+    check(&[("a.zip", &zip)], "첫번째과제/submission.yaml");
 }
 
 #[test]
@@ -175,8 +179,8 @@ fn links_and_large_submissions_are_refused() {
     symlink("inner", dir.path().join("folder")).unwrap();
     let zip = dir.path().with_extension("zip");
     fs::write(&zip, zipped(&all)).unwrap();
-    let on_disk = SubmissionFiles::find(dir.path(), "note").unwrap();
-    let packed = SubmissionFiles::find(&zip, "note").unwrap();
+    let on_disk = find(dir.path()).unwrap();
+    let packed = find(&zip).unwrap();
     fs::remove_file(&zip).unwrap();
     for (path, says) in [
         ("link", "a link"),
@@ -205,6 +209,6 @@ fn a_link_in_an_archive_is_refused() {
     zip.add_symlink("submission.yaml", "/etc/passwd", SimpleFileOptions::default()).unwrap();
     let zip = zip.finish().unwrap().into_inner();
     let dir = folder(&[("a.zip", &zip)]);
-    let found = SubmissionFiles::find(dir.path(), "note").unwrap();
+    let found = find(dir.path()).unwrap();
     assert!(found.read(SUBMISSION).unwrap_err().to_string().contains("a link"));
 }

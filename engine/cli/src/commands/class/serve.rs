@@ -62,7 +62,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     let has_engine = module::find(arguments.engine.as_deref())?.is_some();
     // A server must come back after a crash, so a mistake in a file that the class already follows only shows on the wall.
     if Folder::existing(dir).is_none_or(|folder| !folder.follows_rosters(&arguments.roster)) {
-        read_rosters(&arguments.roster)?;
+        for notice in read_rosters(&arguments.roster)?.guesses {
+            screen.warn(notice);
+        }
     }
     labkit_local::daemon::open_files::raise_limit();
     let listener = listen(arguments)?;

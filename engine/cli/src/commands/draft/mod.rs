@@ -140,9 +140,7 @@ fn attachments(assignment: &Path) -> Result<LabFiles, Failure> {
 
 fn read_text(path: &Path) -> Result<String, Failure> {
     let bytes = std::fs::read(path).map_err(|error| cannot_read(path, &error))?;
-    let text =
-        decode(&path.display().to_string(), &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))?;
-    Ok(text.replace("\r\n", "\n"))
+    decode(&path.display().to_string(), &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))
 }
 
 /// Reads the manifests at a path, without those in `other`. The solution may be inside the setup's folder, or the reverse.

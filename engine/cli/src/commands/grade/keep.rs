@@ -78,7 +78,10 @@ pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outc
         None => LocatedSubmission::at(&arguments.path),
     };
     let replayer = arguments.isolation.replayer(screen, global, &arguments.lab, &found, &located.path)?;
-    let submission = read_submission(screen, &located.path, &replayer)?;
+    let named =
+        read_submission(screen, &located.path, &replayer, |submission| located.seed(lab.name(), submission))?;
+    named.warnings.iter().for_each(|warning| screen.warn(warning));
+    let submission = named.submission;
     let seed = located.seed(lab.name(), &submission);
     let names = if arguments.with_name { Vec::new() } else { located.names(&submission) };
     let Example { files, report, warnings } =

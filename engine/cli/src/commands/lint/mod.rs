@@ -7,12 +7,13 @@ use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
 
 use clap::Args;
-use labkit_course::{Submission, drills};
+use labkit_course::{Submission, drills, files_below};
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::printing::{FreeListing, print_results};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
 use labkit_local::course_files::course_lock::{self, OnChange};
-use labkit_local::course_files::{SelectedLab, lab_lock, require_submissions};
+use labkit_local::course_files::{FolderFiles, SelectedLab, lab_lock, require_submissions};
+use labkit_notation::document::decode_leniently;
 use labkit_replay::GradeOptions;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;
@@ -75,6 +76,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     let labs = labs(screen, global, arguments)?;
     let catalogues = catalogues(global, arguments)?;
     require_submissions(labs.iter().map(|found| &found.folder), |_| true)?;
+    labs.iter().for_each(|lab| name_guessed_encodings(screen, lab));
     let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
     let lint =
         |lab: &SelectedLab, executor: Executor<'_>| lint_lab(screen, lab, arguments, executor, &progress);
@@ -228,4 +230,16 @@ fn record_version(
 
 fn on_all_cores(count: usize, job: &(dyn Fn(usize) + Sync)) {
     parallel::map(0..count, job);
+}
+
+/// Loading a lab refuses to guess the encoding of its files, except for manifests and programs.
+fn name_guessed_encodings(screen: &Screen, lab: &SelectedLab) {
+    let Some(folder) = lab.authors_folder() else { return };
+    for (path, bytes) in files_below(&FolderFiles::new(&folder), "").0 {
+        if let Ok(decoded) = decode_leniently(&path, &bytes)
+            && let Some(notice) = decoded.notice(&folder.join(&path).to_string_lossy())
+        {
+            screen.warn(notice);
+        }
+    }
 }

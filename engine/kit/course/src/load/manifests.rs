@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use labkit_checks::Task;
 use labkit_cluster::spec::Preset;
 use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::to_text;
 use labkit_notation::manifests::{
     FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending, namespace_of, precedence,
 };
@@ -94,7 +95,7 @@ impl Homework {
 }
 
 fn mentions_api_version(file: &ManifestFile) -> bool {
-    let text = file.content.as_deref().map(String::from_utf8_lossy).unwrap_or_default();
+    let text = file.content.as_deref().map(|bytes| to_text(bytes).text).unwrap_or_default();
     text.lines().any(|line| line.starts_with("apiVersion") && !line.contains("labkit.dev"))
 }
 

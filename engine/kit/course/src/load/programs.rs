@@ -18,7 +18,8 @@ pub fn decode_source(path: &str, bytes: &[u8]) -> Result<String, Text> {
         return Err(too_large());
     }
     let source = decode_leniently(path, bytes)
-        .map_err(|problem| Text::joined([problem.message].iter().chain(&problem.help), "; "))?;
+        .map_err(|problem| Text::joined([problem.message].iter().chain(&problem.help), "; "))?
+        .text;
     if source.len() > SOURCE_BYTES_MAX { Err(too_large()) } else { Ok(source) }
 }
 

@@ -27,7 +27,7 @@ pub(crate) fn read_index(files: &dyn Files) -> Result<Index, Diagnostic> {
     let bytes = files.read(INDEX).map_err(|error| {
         Diagnostic::unreadable(INDEX, &error).with_help(text!("name the folder of one scenario"))
     })?;
-    let json = decode_leniently(INDEX, &bytes)?;
+    let json = decode(INDEX, &bytes)?;
     serde_json::from_str(&json).map_err(|error| Diagnostic::of_file(INDEX, Text::plain(error.to_string())))
 }
 
@@ -59,8 +59,9 @@ impl<'a> Reader<'a> {
     /// Returns the path of a page, and its text.
     pub fn page(&mut self, file: &str) -> Option<(String, String)> {
         let (path, bytes) = self.read("", file)?;
-        let markdown = decode_leniently(&path, &bytes).map_err(|problem| self.problems.push(problem)).ok()?;
-        Some((path, markdown))
+        let decoded = decode_leniently(&path, &bytes).map_err(|problem| self.problems.push(problem)).ok()?;
+        self.warnings.extend(decoded.notice(&path));
+        Some((path, decoded.text))
     }
 
     /// Copies a script, and returns its path in the lab.

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Zoned;
 use jiff::tz::TimeZone;
-use labkit_reports::report::{Doubt, Gains, GradedSubmission, Outcome, Platform, Question, Reading, Source};
+use labkit_reports::report::{
+    Doubt, Gains, GradedSubmission, Outcome, Platform, Question, Reading, Source, Stake,
+};
 use labkit_submissions::roster::{Enrollment, Roster, Student, id_key};
 use labkit_text::{Text, text};
 
@@ -163,6 +165,7 @@ fn grade_lab(
     let earlier_grades = earlier_grades(name, roster, context);
     let submitted_count = rows.iter().filter(|row| row.grades[index].submission.is_some()).count();
     let affects_totals = lab.weight > 0.0 && rows.first().is_some_and(|row| row.grades.len() > 1);
+    let misread = lab.class.submissions.iter().find(|graded| may_have_misread_name(graded, roster));
     let mut is_export_old = false;
     let mut has_changed = false;
     for Row { student, grades, .. } in rows.iter_mut() {
@@ -188,6 +191,11 @@ fn grade_lab(
                 grade.status = Status::NotDue;
             } else if due.is_none() && affects_totals && student.enrollment != Enrollment::ListedEarlier {
                 ask_about_missing_work(name, &student.id, context, grade);
+            }
+            if let Some(misread) = misread
+                && grade.status == Status::Absent
+            {
+                ask_about_misread_name(name, &student.id, &misread.student, context, grade);
             }
         }
         apply_override(exception, grade);
@@ -271,6 +279,26 @@ fn ask_about_missing_work(lab: &str, student: &str, context: &Context, grade: &m
     question.decision = context.decisions.about(lab, student, &question);
     if question.decision.as_deref() == Some(NOT_DUE) {
         grade.status = Status::NotDue;
+    }
+    grade.questions.push(question);
+}
+
+/// Whether a submission may be missing from the roster only because its name, or the roster, was misread.
+fn may_have_misread_name(graded: &GradedSubmission, roster: &Roster) -> bool {
+    let is_guessed = graded.guesses.iter().any(|guess| guess.stake == Stake::Student);
+    let is_roster_guessed = !roster.guesses.is_empty() && !graded.student.is_ascii();
+    (is_guessed || is_roster_guessed) && roster.by_id(&graded.student).is_none()
+}
+
+/// Asks whether a student's work is missing, although a submission with a misread name could be theirs.
+fn ask_about_misread_name(lab: &str, student: &str, misread: &str, context: &Context, grade: &mut Grade) {
+    let reading = Reading::new("as-read", text!("missing work counts as zero"), 0, Gains::new());
+    let detail = text!("their work may be the one that is graded as {misread}");
+    let mut question = Question::new(Doubt::GuessedEncoding, detail, vec![reading]);
+    question.id = Doubt::GuessedEncoding.question_id(lab, &[student, misread]);
+    question.decision = context.decisions.about(lab, student, &question);
+    if question.is_open() {
+        grade.status = Status::Pending;
     }
     grade.questions.push(question);
 }

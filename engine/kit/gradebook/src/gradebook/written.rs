@@ -41,6 +41,8 @@ pub(crate) struct SavedSheet {
     pub marks: AnswerSheet,
     /// Whether it has cells outside the columns that labkit writes.
     pub has_own_columns: bool,
+    /// Names the encoding, if it was guessed.
+    pub guess: Option<Text>,
 }
 
 /// The sheet in an output folder, as a run has read it last.
@@ -156,7 +158,11 @@ impl AnswerSheet {
         let mut cells = rows.iter().flat_map(|row| row.cells.iter().enumerate());
         let has_own_columns =
             cells.any(|(index, cell)| !cell.is_empty() && !columns.written.contains(&index));
-        if problems.is_empty() { Ok(SavedSheet { marks: sheet, has_own_columns }) } else { Err(problems) }
+        if problems.is_empty() {
+            Ok(SavedSheet { marks: sheet, has_own_columns, guess: table.guess })
+        } else {
+            Err(problems)
+        }
     }
 
     pub fn of_class(class: &Path) -> io::Result<AnswerSheet> {
@@ -283,7 +289,7 @@ impl AnswerSheet {
 
 impl SheetFile {
     /// Replaces the sheet, unless it was saved since it was read. If it has anything that the new one and the gradebook's
-    /// `rows` lack, a copy is kept.
+    /// `rows` lack, or may have been misread, a copy is kept.
     pub(super) fn replace(&self, content: &str, rows: &[Row], output: &Output) -> io::Result<Replacement> {
         let mut file = self.file.clone();
         if file.has_changed()? {
@@ -298,7 +304,7 @@ impl SheetFile {
         let has_other_marks =
             saved.any(|(key, marking)| *marking != Marking::default() && !keys.contains(key));
         if let Some(old) = file.content()
-            && (self.saved.has_own_columns || has_other_marks)
+            && (self.saved.has_own_columns || has_other_marks || self.saved.guess.is_some())
         {
             let copy = copy_aside(file.path(), old, "edited")?;
             output.note_kept(KeptFile { path: file.path().to_owned(), copy });

@@ -19,13 +19,14 @@ use std::sync::Arc;
 use jiff::Zoned;
 use labkit_course::variants::student_seed;
 use labkit_gradebook::{Rules, TeamTimes};
-use labkit_reports::report::{GradedSubmission, Platform, Question, Source};
+use labkit_reports::report::{GradedSubmission, Guess, Platform, Question, Source, Stake};
+use labkit_submissions::guesses;
 use labkit_submissions::names::student_of_file;
 use labkit_submissions::printable::readable;
 use labkit_submissions::roster::{Roster, Student};
 use labkit_submissions::time::WrittenTime;
+use labkit_submissions::upload::Form;
 use labkit_text::{Language, Text, text};
-use serde::{Deserialize, Serialize};
 
 use crate::download::{Download, Upload};
 use crate::terms::Terms;
@@ -62,16 +63,9 @@ pub struct StudentSubmission {
     pub(crate) rivals: Option<Rivals>,
     /// For a kept copy: the question about its rivals, which have no copies.
     pub(crate) kept_question: Option<Question>,
+    /// The guess about the student's name. For a kept copy: all guesses of the run that has read the upload.
+    pub(crate) guesses: Vec<Guess>,
     pub(crate) form: Form,
-}
-
-/// Which of the submitted files are graded.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Form {
-    /// Those that the lab takes first.
-    Any,
-    /// The manifests beside a `submission.yaml`. Without both, there is no work.
-    ManifestsBesideSubmission,
 }
 
 /// A file that competes with the student's work in the folder of a class.
@@ -294,6 +288,8 @@ impl Class {
                 "several students are named {name}; each is graded with the variants assigned to that name"
             ));
         }
+        let stake = if listed.is_some() { Stake::Nothing } else { Stake::Student };
+        let guess = guesses::of_student_name(&upload.path, name).map(|notice| Guess { notice, stake });
         let aliases = aliases(&upload, listed, roster);
         let mut terms = Terms::default();
         if upload.source.is_of_class() {
@@ -319,6 +315,7 @@ impl Class {
             separate_upload: None,
             rivals: None,
             kept_question: None,
+            guesses: Vec::from_iter(guess),
             form: Form::Any,
             notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
         };

@@ -2,7 +2,7 @@
 
 use labkit_course::Lab;
 use labkit_reports::report::{
-    CheckReport, Doubt, Gains, GradedSubmission, Outcome, Question, Reading, Source, Unconfirmed,
+    CheckReport, Doubt, Gains, GradedSubmission, Outcome, Question, Reading, Source, Stake, Unconfirmed,
 };
 use labkit_text::{Text, text};
 
@@ -10,13 +10,14 @@ use super::{changed_checks, gains};
 
 pub(crate) fn questions(lab: &Lab, graded: &GradedSubmission) -> Vec<Question> {
     if graded.outcome != Outcome::Graded {
-        return Vec::new();
+        return Vec::from_iter(guessed_encoding(lab, graded));
     }
     let with_readings = [later_attempt(graded), Some(reported_value(graded)), Some(search_limit(graded))];
     let mut questions: Vec<_> =
         with_readings.into_iter().flatten().filter_map(Question::if_it_matters).collect();
     questions.extend(program_not_run(lab, graded));
     questions.extend(image_not_pulled(graded));
+    questions.extend(guessed_encoding(lab, graded));
     questions
 }
 
@@ -62,6 +63,21 @@ fn search_limit(graded: &GradedSubmission) -> Question {
         Reading::new("pass", text!("the checks in doubt pass"), graded.points, untried),
     ];
     Question::new(Doubt::SearchLimit, detail, readings)
+}
+
+/// This also applies to a refused submission, because a misread text can be invalid, or name a missing file.
+fn guessed_encoding(lab: &Lab, graded: &GradedSubmission) -> Option<Question> {
+    let guess = graded.guesses.iter().find(|guess| match guess.stake {
+        Stake::Nothing => false,
+        Stake::Work => true,
+        Stake::Student => !lab.variants.is_empty(),
+    })?;
+    let lost = gains(graded.checks(), |_, check| check.points_max);
+    let readings = vec![
+        Reading::new("as-read", text!("the text counts as labkit has read it"), graded.points, Gains::new()),
+        Reading::new("pass", text!("the checks in doubt pass"), graded.points, lost),
+    ];
+    Question::new(Doubt::GuessedEncoding, guess.notice.clone(), readings).if_it_matters()
 }
 
 /// The other reading is a run on a real cluster, whose points nobody knows yet.

@@ -9,12 +9,13 @@ use labkit_reports::report::{
     Divergence, Doubt, FailedReplay, Gains, Outcome, Question, Report, Source, UnconfirmedClaim,
     UncountedReason, UncountedWork, WorkChoice,
 };
+use labkit_submissions::upload::{Form, manifests_count};
 use labkit_text::{Text, text};
 use labkit_work::{Candidate, Choice, Confirmed, Decision, Policy, Replay, Version, choose};
 
 use super::History;
 use super::written::Written;
-use crate::class::{Form, SeparateUpload, StudentSubmission};
+use crate::class::{SeparateUpload, StudentSubmission};
 use crate::doubts::of_replay::unconfirmed_claim;
 use crate::grade_result::{self, GradeResult};
 use crate::terms::Terms;
@@ -108,8 +109,7 @@ fn assess_best_form<E>(submitted: &StudentSubmission, grade: &mut GradeFn<'_, E>
             ..assessment
         });
     }
-    let warning = text!("the manifests count, because they earn more than the submission.yaml beside them");
-    Ok(Assessment { warnings: vec![warning], ..Assessment::of(submitted, result) })
+    Ok(Assessment { warnings: vec![manifests_count()], ..Assessment::of(submitted, result) })
 }
 
 /// Replays versions until [`choose`] has decided which one counts, or has found that it cannot decide yet.

@@ -12,10 +12,11 @@ use labkit_gradebook::stored::{read_if_valid, read_json};
 use labkit_gradebook::{GradedLab, Rules};
 use labkit_reports::report::{ClassReport, Doubt, GradedSubmission, Outcome, Source};
 use labkit_submissions::roster::{Roster, Student};
+use labkit_submissions::upload::Form;
 use labkit_text::text;
 
 use super::{MadeWith, Results, StoredReport, upgrade};
-use crate::class::{Form, StudentSubmission};
+use crate::class::StudentSubmission;
 use crate::terms::Terms;
 
 /// The file that says which member of a class had each ID in the last run.
@@ -327,6 +328,7 @@ fn kept_submission(
             .iter()
             .find(|question| question.doubt == Doubt::TwoSubmissions)
             .cloned(),
+        guesses: graded.guesses.clone(),
         form: Form::Any,
     })
 }

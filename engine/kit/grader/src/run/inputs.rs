@@ -85,6 +85,8 @@ impl Inputs {
             }
             None => inputs.course_downloads(path, course_labs.iter().map(|(_, lab)| *lab))?,
         };
+        inputs.warnings.extend(inputs.roster.guesses.iter().cloned());
+        inputs.warnings.extend(inputs.sheet_file.as_ref().and_then(|sheet| sheet.saved.guess.clone()));
         let mut policy = options.policy.clone();
         if inputs.context.class.is_some() {
             policy = of_class::policy(options, &mut inputs.warnings);

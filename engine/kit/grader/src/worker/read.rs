@@ -9,15 +9,12 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
 use labkit_reports::report::Outcome;
 use labkit_submissions::SubmissionFiles;
-use labkit_submissions::commands::find_command;
-use labkit_submissions::kept::{Kept, KeptFile};
-use labkit_submissions::manifests::FoundHomework;
+use labkit_submissions::kept::Kept;
 use labkit_submissions::printable::readable;
-use labkit_submissions::sources::{find_sources, student_programs};
 use labkit_submissions::survey::{Outline, survey};
+use labkit_submissions::upload::{Form, FoundWork, read_upload};
 use labkit_text::{Language, Text, text};
 
-use crate::class::Form;
 use crate::content::is_forbidden;
 use crate::history::{History, SavedWork, Unreadable};
 use crate::protocol::{Answer, CommandWork, GradeRequest, Origin};
@@ -69,10 +66,6 @@ pub(super) struct Reader<'a> {
 
 impl Reader<'_> {
     pub fn read(&self) -> Result<Found, ReadError> {
-        if self.request.form == Form::ManifestsBesideSubmission {
-            let found = FoundHomework::find_beside_submission(self.path(), &self.request.beside, self.lab);
-            return self.use_homework(found.ok_or(ReadError::Absent(Text::default()))?);
-        }
         match self.read_any_form() {
             // The student is not to blame if the grader lacks the permission to read a file.
             Err(ReadError::Invalid(problems)) if is_forbidden(self.path(), &self.request.beside) => {
@@ -91,15 +84,33 @@ impl Reader<'_> {
         Ok(self.admitted_part(Submission { answers, script: None, ..produced }))
     }
 
-    /// Tries each form in turn. The first one that the files have decides.
     fn read_any_form(&self) -> Result<Found, ReadError> {
-        for read_form in [Self::read_class_work, Self::read_command, Self::read_sources, Self::read_homework]
-        {
-            if let Some(found) = read_form(self)? {
-                return Ok(found);
-            }
+        if let Some(found) = self.read_class_work()? {
+            return Ok(found);
         }
-        self.read_submission_file()
+        match read_upload(self.path(), &self.request.beside, self.lab, self.request.form) {
+            FoundWork::Command(found, kept) => {
+                (self.keep_files)(kept);
+                let notes = localize(&found.notes, self.language);
+                let work =
+                    CommandWork { program: found.program, run: found.command.run, files: found.files, notes };
+                Ok(Found::Command(Box::new(work)))
+            }
+            FoundWork::Assembled(found) => {
+                (self.keep_files)(found.kept);
+                if found.submission.steps.is_empty() {
+                    return Err(ReadError::Invalid(localize(&found.notes, self.language)));
+                }
+                Ok(self.found(found.submission, found.notes))
+            }
+            // A kept copy has only the submission that counts.
+            FoundWork::Files(mut all) => {
+                self.read_submission_file(all.swap_remove(self.request.alternative.min(all.len() - 1)))
+            }
+            FoundWork::Invalid(problem) => Err(ReadError::Invalid(vec![problem.in_language(self.language)])),
+            FoundWork::Missing(why) if self.request.form != Form::Any => Err(ReadError::Absent(why)),
+            FoundWork::Missing(why) => Err(self.absent_or_invalid(vec![why.in_language(self.language)])),
+        }
     }
 
     fn read_class_work(&self) -> Result<Option<Found>, ReadError> {
@@ -120,50 +131,9 @@ impl Reader<'_> {
         self.read_version(&work, Vec::new()).map(Some)
     }
 
-    fn read_command(&self) -> Result<Option<Found>, ReadError> {
-        let Some(found) = find_command(self.path(), &self.request.beside, self.lab) else { return Ok(None) };
-        let found = found.map_err(|problem| self.invalid(&problem))?;
-        let kept = found.files.iter().map(|(path, text)| {
-            let file = KeptFile { path: path.into(), content: text.clone().into_bytes() };
-            (path.clone(), file)
-        });
-        (self.keep_files)(Kept::of(&kept.collect()));
-        let notes = localize(&found.notes, self.language);
-        let work = CommandWork { program: found.program, run: found.command.run, files: found.files, notes };
-        Ok(Some(Found::Command(Box::new(work))))
-    }
-
-    fn read_sources(&self) -> Result<Option<Found>, ReadError> {
-        let Some(found) = find_sources(self.path(), &self.request.beside, self.lab) else { return Ok(None) };
-        let (submission, notes) = found.map_err(|problem| self.invalid(&problem))?;
-        let file = KeptFile { path: PathBuf::new(), content: submission.to_yaml().into_bytes() };
-        let mut kept = Kept::of_file(SUBMISSION_FILE, file);
-        kept.paths = student_programs(self.lab).iter().map(|name| format!("*{name}.js")).collect();
-        (self.keep_files)(kept);
-        Ok(Some(self.found(submission, notes)))
-    }
-
-    fn read_homework(&self) -> Result<Option<Found>, ReadError> {
-        let found = FoundHomework::find(self.path(), &self.request.beside, self.lab);
-        found.map(|found| self.use_homework(found)).transpose()
-    }
-
-    fn use_homework(&self, found: FoundHomework) -> Result<Found, ReadError> {
-        let notes = found.notes();
-        (self.keep_files)(found.kept);
-        if found.homework.submission.steps.is_empty() {
-            return Err(ReadError::Invalid(localize(&notes, self.language)));
-        }
-        Ok(self.found(found.homework.submission, notes))
-    }
-
     /// Reads a `submission.yaml` or an export.
-    fn read_submission_file(&self) -> Result<Found, ReadError> {
+    fn read_submission_file(&self, files: SubmissionFiles) -> Result<Found, ReadError> {
         let lab = self.lab;
-        let mut all = SubmissionFiles::find_all(self.path(), &self.request.beside, lab.name())
-            .map_err(|problem| self.absent_or_invalid(vec![problem.in_language(self.language)]))?;
-        // A kept copy has only the submission that counts.
-        let files = all.swap_remove(self.request.alternative.min(all.len() - 1));
         if let Some(file) = files.read_export()
             && let Some(work) = SavedWork::of_export(&file.content, lab.name()).transpose()
         {
@@ -174,7 +144,7 @@ impl Reader<'_> {
             return self.read_version(&work, files.notes);
         }
         let submission = load_submission(&files, "", &lab.lab);
-        (self.keep_files)(Kept::of(&files.read_files()));
+        (self.keep_files)(files.kept(self.path(), &self.request.beside));
         match submission {
             Ok(submission) if submission == lab.start && files.is_starting_point_of(lab.name()) => {
                 Err(ReadError::Absent(unchanged_handout()))
@@ -222,10 +192,6 @@ impl Reader<'_> {
             submission.observed.clear();
         }
         submission
-    }
-
-    fn invalid(&self, problem: &Text) -> ReadError {
-        ReadError::Invalid(vec![problem.in_language(self.language)])
     }
 
     fn absent_or_invalid(&self, problems: Vec<String>) -> ReadError {

@@ -8,7 +8,7 @@ use labkit_lint::example::{Example, StudentWork};
 use labkit_live::protocol::ErrorReply;
 use labkit_replay::{GradeOptions, Grading, Keep, grade};
 use labkit_screen::Failure;
-use labkit_submissions::manifests::FoundHomework;
+use labkit_submissions::upload::{Form, FoundWork, read_upload};
 use labkit_text::{Language, text};
 
 use super::extend_time;
@@ -49,11 +49,13 @@ fn try_answer(lab: &LabFolder, request: SingleRequest, limits: Limits) -> Result
 }
 
 fn read_manifests(lab: &LabFolder, path: &Path) -> Result<Submission, Failure> {
-    let Some(found) = FoundHomework::find(path, &[], lab) else {
-        let shown = path.display();
-        return Err(Failure::usage(text!("{shown} has no manifest that can be applied")));
-    };
-    Ok(found.homework.submission)
+    for form in [Form::Any, Form::ManifestsBesideSubmission] {
+        if let FoundWork::Assembled(found) = read_upload(path, &[], lab, form) {
+            return Ok(found.submission);
+        }
+    }
+    let shown = path.display();
+    Err(Failure::usage(text!("{shown} has no manifest that can be applied")))
 }
 
 fn history(lab: &LabFolder, submission: &Submission, options: &GradeOptions) -> SingleAnswer {

@@ -1,11 +1,8 @@
-//! Decodes a file to text, whatever program saved it: UTF-8 with or without a byte order mark, UTF-16 with one, and any
-//! line endings. All files from users are read through this module. Other formats are refused with a message that names
-//! the format, because "byte 0xb0 is not UTF-8" does not help a student.
+//! Turns bytes into text. [`to_text`] is the only function that chooses an encoding, and it leaves that to `encoding_rs` and
+//! `chardetng`. The others refuse what is no text file, with a message that says what it is.
 
-use std::borrow::Cow;
-use std::sync::Arc;
-
-use encoding_rs::{EUC_KR, Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use encoding_rs::{Encoding, UTF_8};
 use labkit_text::{Text, text};
 
 use crate::diagnostic::Diagnostic;
@@ -29,92 +26,74 @@ const BINARY_FORMATS: [(&[u8], Name); 13] = [
     (b"bplist00", || text!("a macOS property list")),
 ];
 
-/// Decodes a file and converts its line endings to `\n`.
-pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
+/// The result of [`to_text`].
+#[derive(Debug)]
+pub struct Decoded {
+    /// With `\n` as the line ending, and without a byte order mark.
+    pub text: String,
+    /// The name of the encoding, if it had to be guessed. With only a few words outside ASCII, a guess is often wrong.
+    pub guess: Option<&'static str>,
+    /// Whether some bytes are invalid in the encoding, and have become U+FFFD.
+    has_errors: bool,
+}
+
+impl Decoded {
+    /// Tells the user of a guess.
+    pub fn notice(&self, file: &str) -> Option<Text> {
+        let encoding = self.guess?;
+        Some(text!("{file} is not UTF-8, so labkit has guessed its encoding: {encoding}"))
+    }
+}
+
+/// Decodes bytes. The encoding is guessed unless they have a byte order mark or are UTF-8.
+pub fn to_text(bytes: &[u8]) -> Decoded {
+    let mut guess = None;
+    if Encoding::for_bom(bytes).is_none() && str::from_utf8(bytes).is_err() {
+        let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+        detector.feed(bytes, true);
+        guess = Some(detector.guess(None, Utf8Detection::Deny));
+    }
+    let (text, _, has_errors) = guess.unwrap_or(UTF_8).decode(bytes);
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    Decoded { text, guess: guess.map(Encoding::name), has_errors }
+}
+
+/// Decodes a text file in any encoding.
+pub fn decode_leniently(file: &str, bytes: &[u8]) -> Result<Decoded, Diagnostic> {
     let refuse = |message: Text| Err(Diagnostic::of_file(file, message).with_help(save_as_utf8()));
     if let Some((_, name)) = BINARY_FORMATS.iter().find(|(start, _)| bytes.starts_with(start)) {
         return refuse(text!("this is {format}, not a text file", format = name()));
     }
-    if bytes.starts_with(b"\xff\xfe\0\0") || bytes.starts_with(b"\0\0\xfe\xff") {
-        return refuse(text!("UTF-32 is not supported"));
+    let decoded = to_text(bytes);
+    if let Some(at) = decoded.text.find('\0') {
+        let message = text!("the file contains a NUL byte");
+        return Err(
+            Diagnostic::new(file, &decoded.text.into(), at..at + 1, message).with_help(save_as_utf8())
+        );
     }
-    if Encoding::for_bom(bytes).is_none() && looks_like_utf16(bytes) {
-        return refuse(text!("UTF-16 without a byte order mark is not supported"));
+    if decoded.has_errors {
+        return refuse(text!("the file has bytes that are invalid in its encoding; it may be truncated"));
     }
-    let (encoding, mark) = Encoding::for_bom(bytes).unwrap_or((UTF_8, 0));
-    match encoding.decode_without_bom_handling_and_without_replacement(&bytes[mark..]) {
-        Some(text) => match text.find('\0') {
-            None => Ok(with_plain_line_ends(text)),
-            Some(at) => {
-                let message = text!("the file contains a NUL byte");
-                Err(Diagnostic::new(file, &text.into(), at..at + 1, message).with_help(save_as_utf8()))
-            }
-        },
-        None if encoding == UTF_8 => Err(encoding_error(file, &bytes[mark..])),
-        None => {
-            let name = encoding.name();
-            refuse(text!("the file is not valid {name}; it may be truncated"))
-        }
-    }
+    Ok(decoded)
 }
 
-/// Like [`decode`], but guesses the encodings that Windows saves without a mark: UTF-16, and the Korean and the Western
-/// code page. A wrong guess garbles only text outside ASCII.
-pub fn decode_leniently(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
-    let is_binary = BINARY_FORMATS.iter().any(|(start, _)| bytes.starts_with(start));
-    if is_binary || Encoding::for_bom(bytes).is_some() {
-        return decode(file, bytes);
-    }
-    let candidates = match bytes {
-        [0, ..] => vec![UTF_16BE],
-        [_, 0, ..] => vec![UTF_16LE],
-        _ => vec![UTF_8, EUC_KR, WINDOWS_1252],
-    };
-    let text = candidates
-        .iter()
-        .find_map(|encoding| encoding.decode_without_bom_handling_and_without_replacement(bytes));
-    decode(file, text.as_deref().map_or(bytes, str::as_bytes))
+/// Decodes a text file that must not be misread, such as a `lab.yaml`. Fails if the encoding would be a guess.
+pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
+    let Decoded { text, guess, .. } = decode_leniently(file, bytes)?;
+    let Some(encoding) = guess else { return Ok(text) };
+    let at = text.find(|c: char| !c.is_ascii()).unwrap_or_default();
+    let message = text!("the file is not UTF-8; its encoding may be {encoding}");
+    Err(Diagnostic::new(file, &text.into(), at..at + 1, message).with_help(save_as_utf8()))
 }
 
 fn save_as_utf8() -> Text {
     text!("save it as plain text with UTF-8 encoding")
 }
 
-/// Windows uses `\r\n`, classic Mac OS `\r`.
-fn with_plain_line_ends(text: Cow<'_, str>) -> String {
-    if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text.into_owned() }
-}
-
-/// Detects UTF-16 text: for ASCII characters, either all even or all odd bytes are zero.
-fn looks_like_utf16(bytes: &[u8]) -> bool {
-    let count_zeros = |start: usize| bytes.iter().skip(start).step_by(2).filter(|byte| **byte == 0).count();
-    let even = count_zeros(0);
-    let odd = count_zeros(1);
-    bytes.len().is_multiple_of(2) && even.min(odd) == 0 && even.max(odd) > bytes.len() / 8
-}
-
-/// Diagnostic for text that is not UTF-8. Korean text in CP949 is recognized; otherwise the first invalid byte is
-/// reported.
-fn encoding_error(file: &str, bytes: &[u8]) -> Diagnostic {
-    let is_hangul = |c: &char| matches!(c, '가'..='힣');
-    let korean = EUC_KR.decode_without_bom_handling_and_without_replacement(bytes);
-    if let Some(text) = korean.filter(|text| text.chars().any(|c| is_hangul(&c))) {
-        let source: Arc<str> = with_plain_line_ends(text).into();
-        let at = source.find(|c: char| !c.is_ascii()).unwrap_or_default();
-        let message = text!("the file is encoded in CP949 (EUC-KR), not UTF-8");
-        return Diagnostic::new(file, &source, at..at + 1, message).with_help(save_as_utf8());
-    }
-    let at = std::str::from_utf8(bytes).map_or_else(|error| error.valid_up_to(), str::len);
-    // A lossy conversion, so that the line can still be shown.
-    let source: Arc<str> = String::from_utf8_lossy(bytes).into();
-    let byte = bytes.get(at).copied().unwrap_or_default();
-    let message = text!("byte 0x{byte:02x} is not UTF-8");
-    let help = text!("save the file as UTF-8");
-    Diagnostic::new(file, &source, at..at + 1, message).with_help(help)
-}
-
 #[cfg(test)]
 mod tests {
+    use encoding_rs::{EUC_KR, WINDOWS_1252};
+
     use super::*;
 
     const TEXT: &str = "lab: 리더\nminutes: 5\n";
@@ -146,14 +125,25 @@ mod tests {
     }
 
     #[test]
+    fn a_code_page_is_guessed_and_named() {
+        for (encoding, text) in [(WINDOWS_1252, "word: Größe\n"), (EUC_KR, "word: 안녕하세요\n")] {
+            let decoded = to_text(&encoding.encode(text).0);
+            assert_eq!((decoded.text.as_str(), decoded.guess), (text, Some(encoding.name())));
+            assert_eq!(to_text(text.as_bytes()).guess, None);
+        }
+    }
+
+    #[test]
     fn binary_files_and_other_encodings_are_refused_by_name() {
-        check_refusal(&utf16(u16::to_le_bytes, "lab: note\n"), "UTF-16 without a byte order mark");
-        check_refusal(&utf16(u16::to_be_bytes, TEXT), "UTF-16 without a byte order mark");
+        check_refusal(&utf16(u16::to_le_bytes, "lab: note\n"), "a NUL byte");
         check_refusal(&[&utf16(u16::to_le_bytes, "\u{feff}lab")[..], b"x"].concat(), "truncated");
-        check_refusal(&EUC_KR.encode(TEXT).0, "1:6: the file is encoded in CP949");
+        check_refusal(
+            &EUC_KR.encode("lab: 리더 선출").0,
+            "1:6: the file is not UTF-8; its encoding may be EUC-KR",
+        );
         check_refusal(b"PK\x03\x04\x14", "a Word document or a ZIP file");
         check_refusal(b"{\\rtf1\\ansi lab: note}", "RTF");
-        check_refusal(b"a: 1\nb: caf\xe9\n", "2:7: byte 0xe9 is not UTF-8");
+        check_refusal(b"a: 1\nb: caf\xe9\n", "2:7: the file is not UTF-8");
         check_refusal(b"a: b\0c, and so on", "1:5: the file contains a NUL byte");
     }
 }

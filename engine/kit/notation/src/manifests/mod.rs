@@ -16,7 +16,7 @@ use labkit_text::{Text, text};
 use serde_json::Value;
 
 use crate::diagnostic::Diagnostic;
-use crate::document::{Document, decode_leniently, parse_manifest};
+use crate::document::{Document, decode_leniently, parse_manifest, to_text};
 use crate::objects::{is_built_in, namespace, resource};
 
 use charts::Charts;
@@ -70,8 +70,8 @@ const OTHER_FILES_NAMED_MAX: usize = 8;
 
 /// Whether a file may define an object, in any encoding.
 pub fn mentions_object(bytes: &[u8]) -> bool {
-    let without_zeros: Vec<u8> = bytes.iter().copied().filter(|byte| *byte != 0).collect();
-    let text = String::from_utf8_lossy(&without_zeros);
+    // Ignore NUL bytes, so that UTF-16 without a byte order mark is reported as a broken manifest.
+    let text = to_text(bytes).text.replace('\0', "");
     text.contains("apiVersion") || text.contains("kind:")
 }
 
@@ -234,7 +234,7 @@ impl ManifestFile {
                 &self.path,
                 text!("the file exceeds the limit of 1 MiB per manifest"),
             )),
-            Ok(bytes) => decode_leniently(&self.path, bytes),
+            Ok(bytes) => Ok(decode_leniently(&self.path, bytes)?.text),
             Err(reason) => Err(Diagnostic::of_file(&self.path, reason.clone())),
         }
     }

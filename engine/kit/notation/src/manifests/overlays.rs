@@ -9,7 +9,7 @@ use labkit_text::{Text, text};
 
 use super::{FoundObject, MANIFEST_BYTES_MAX, ManifestFile, Manifests, Origin};
 use crate::diagnostic::Diagnostic;
-use crate::document::decode_leniently;
+use crate::document::to_text;
 
 /// Maximum number of overlays that are built. Each has the limits of a build.
 const OVERLAYS_MAX: usize = 20;
@@ -153,11 +153,7 @@ fn kustomization_directory(file: &ManifestFile) -> Option<&str> {
 }
 
 fn text_of(file: &ManifestFile) -> String {
-    file.content.as_deref().map(decode).unwrap_or_default()
-}
-
-fn decode(bytes: &[u8]) -> String {
-    decode_leniently("", bytes).unwrap_or_else(|_| String::from_utf8_lossy(bytes).into_owned())
+    file.content.as_deref().map(|bytes| to_text(bytes).text).unwrap_or_default()
 }
 
 fn is_component(file: &ManifestFile) -> bool {
@@ -239,7 +235,7 @@ impl Files for Folder<'_> {
     }
 
     fn decode(&self, bytes: &[u8]) -> String {
-        decode(bytes)
+        to_text(bytes).text
     }
 
     fn root(&self) -> Option<&str> {

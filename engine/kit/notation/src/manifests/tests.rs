@@ -1,6 +1,6 @@
 use super::*;
 
-const NOTE: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: note}\ndata: {text: 안녕}\n";
+const NOTE: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: note}\ndata: {text: 안녕하세요}\n";
 const POD: &str = "\
 apiVersion: v1
 kind: Pod

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::choice::WorkChoice;
-use super::doubt::{Gains, Question, Reading, with_gains};
+use super::doubt::{Gains, Guess, Question, Reading, with_gains};
 use super::source::Source;
 use super::types::{CheckReport, ClusterReport, GapReport, Report, TaskReport, Verdict};
 use super::work::Work;
@@ -67,6 +67,9 @@ pub struct GradedSubmission {
     pub is_time_outdated: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub questions: Vec<Question>,
+    /// Stored for later runs, because the copy of the submission has names and programs only as they were read.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub guesses: Vec<Guess>,
     /// The points of the replay, if a decision has changed `points`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub points_of_replay: Option<u32>,
@@ -215,6 +218,7 @@ impl GradedSubmission {
             work_digest: String::new(),
             is_time_outdated: false,
             questions: Vec::new(),
+            guesses: Vec::new(),
             points_of_replay: None,
             points: report.points,
             points_max: report.points_max,

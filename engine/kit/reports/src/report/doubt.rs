@@ -39,6 +39,8 @@ pub enum Doubt {
     ImageNotPulled,
     /// A search among objects or versions has reached its bound.
     SearchLimit,
+    /// The encoding of a file or a name was guessed, and a wrong guess could explain lost points.
+    GuessedEncoding,
 }
 
 /// A doubt about one piece of work.
@@ -72,8 +74,28 @@ pub struct Reading {
 
 pub type Gains = BTreeMap<String, i64>;
 
+/// A student's file or name whose encoding was guessed.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Guess {
+    /// Names the file and the encoding.
+    pub notice: Text,
+    pub stake: Stake,
+}
+
+/// What changes if a [`Guess`] is wrong.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Stake {
+    /// Nothing that is graded, as with a comment.
+    Nothing,
+    /// The work that is replayed.
+    Work,
+    /// Whose work it is, and so its variants.
+    Student,
+}
+
 impl Doubt {
-    pub const ALL: [Doubt; 13] = [
+    pub const ALL: [Doubt; 14] = [
         Doubt::TwoSubmissions,
         Doubt::UnknownTime,
         Doubt::NoDeadline,
@@ -87,6 +109,7 @@ impl Doubt {
         Doubt::ProgramNotRun,
         Doubt::ImageNotPulled,
         Doubt::SearchLimit,
+        Doubt::GuessedEncoding,
     ];
 
     /// The name on the command line and in JSON.
@@ -147,6 +170,9 @@ impl Doubt {
             ),
             Doubt::SearchLimit => text!(
                 "The work has more objects or versions than labkit tries, and one of the others may earn more. Which points count?"
+            ),
+            Doubt::GuessedEncoding => text!(
+                "labkit has guessed an encoding, and a wrong guess could have cost points. If a text or a name is garbled, convert it to UTF-8 and grade again. Otherwise, which points count?"
             ),
         }
     }

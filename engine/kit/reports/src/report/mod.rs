@@ -24,7 +24,7 @@ pub use choice::{OtherAnswer, UnconfirmedClaim, UncountedReason, UncountedWork, 
 pub use class::{CheckStatistics, ClassReport, EarlierPoints, FailedReplay, GradedSubmission, Outcome};
 pub use difference::{Difference, DifferenceKind};
 pub use divergence::{Divergence, StepOutcome};
-pub use doubt::{Doubt, Gains, Question, Reading};
+pub use doubt::{Doubt, Gains, Guess, Question, Reading, Stake};
 pub use gradescope::{Visibility, gradescope_without_replay};
 pub use pasted::Pasted;
 pub use source::{Platform, Source};

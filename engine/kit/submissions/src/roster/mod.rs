@@ -52,6 +52,8 @@ pub struct Roster {
     pub worksheets: Vec<Worksheet>,
     pub assignments: Vec<Assignment>,
     pub is_of_brightspace: bool,
+    /// Names the files whose encoding was guessed.
+    pub guesses: Vec<Text>,
 }
 
 /// A platform's record of one submission.
@@ -133,11 +135,12 @@ impl Roster {
         students: impl Iterator<Item = Student>,
         new_indexes: &[Option<usize>],
     ) {
-        let Roster { mut receipts, worksheets, assignments, is_of_brightspace, .. } = std::mem::take(self);
+        let Roster { mut receipts, worksheets, assignments, is_of_brightspace, guesses, .. } =
+            std::mem::take(self);
         for receipt in receipts.values_mut() {
             receipt.student = receipt.student.and_then(|index| new_indexes[index]);
         }
-        *self = Roster { receipts, worksheets, assignments, is_of_brightspace, ..Roster::default() };
+        *self = Roster { receipts, worksheets, assignments, is_of_brightspace, guesses, ..Roster::default() };
         for student in students {
             let key = student.key();
             let index = self.insert(student);
@@ -214,6 +217,7 @@ impl Roster {
             }
             self.receipts.extend(submission.map(|key| (key, Receipt { student: index, ..receipt })));
         }
+        self.guesses.extend(file.table.guess);
         self.worksheets.extend(file.worksheet);
         self.assignments.extend(file.assignments);
         self.is_of_brightspace |= file.is_of_brightspace;

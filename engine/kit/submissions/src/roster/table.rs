@@ -2,10 +2,8 @@
 
 use std::sync::Arc;
 
-use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{EUC_KR, Encoding};
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::decode;
+use labkit_notation::document::decode_leniently;
 use labkit_text::{Text, text};
 use unicode_normalization::UnicodeNormalization;
 
@@ -25,6 +23,8 @@ const XLS_SIGNATURE: &[u8] = b"\xd0\xcf\x11\xe0";
 pub struct Table<'a> {
     file: &'a str,
     text: Arc<str>,
+    /// Names the encoding, if it was guessed.
+    pub guess: Option<Text>,
 }
 
 /// A row with its trimmed cells.
@@ -53,10 +53,8 @@ impl<'a> Table<'a> {
         if bytes.len() as u64 > TABLE_BYTES_MAX {
             return Err(Diagnostic::of_file(file, text!("the file exceeds the limit of 32 MiB")));
         }
-        let is_unicode = Encoding::for_bom(bytes).is_some() || std::str::from_utf8(bytes).is_ok();
-        let text =
-            if is_unicode { decode(file, bytes) } else { decode(file, from_code_page(bytes).as_bytes()) };
-        Ok(Table { file, text: text?.into() })
+        let decoded = decode_leniently(file, bytes)?;
+        Ok(Table { file, guess: decoded.notice(file), text: decoded.text.into() })
     }
 
     /// Returns the rows that are not empty, up to one more than the limit.
@@ -87,18 +85,4 @@ impl<'a> Table<'a> {
 pub fn parse_number(cell: &str) -> Option<f64> {
     let plain: String = cell.nfkc().map(|c| if c == ',' { '.' } else { c }).collect();
     plain.trim().parse().ok().filter(|number: &f64| number.is_finite())
-}
-
-/// Decodes text in the code page of the computer that saved it. Korean is tried first, because a few names are too
-/// short for a reliable guess.
-fn from_code_page(bytes: &[u8]) -> String {
-    let is_paired = bytes.split(u8::is_ascii).all(|run| run.len().is_multiple_of(2));
-    let is_hangul = |text: &str| text.chars().all(|c| c.is_ascii() || matches!(c, '가'..='힣'));
-    let korean = EUC_KR.decode_without_bom_handling_and_without_replacement(bytes);
-    if let Some(text) = korean.filter(|text| is_paired && is_hangul(text)) {
-        return text.into_owned();
-    }
-    let mut detector = EncodingDetector::new(Iso2022JpDetection::Allow);
-    detector.feed(bytes, true);
-    detector.guess(None, Utf8Detection::Deny).decode_without_bom_handling(bytes).0.into_owned()
 }
