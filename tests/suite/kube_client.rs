@@ -21,7 +21,7 @@ async fn client(kubeconfig: &str) -> Client {
 }
 
 #[test]
-fn kube_creates_patches_watches_and_deletes() {
+fn thorough_kube_creates_patches_watches_and_deletes() {
     with_cluster(ClusterSpec::whole(1, 1), |live| async move {
         let client = client(live.served.kubeconfig.as_deref().unwrap()).await;
         let version = client.apiserver_version().await.unwrap();
@@ -65,7 +65,7 @@ fn kube_creates_patches_watches_and_deletes() {
 }
 
 #[test]
-fn kube_rolls_out_and_scales_a_deployment() {
+fn thorough_kube_rolls_out_and_scales_a_deployment() {
     with_cluster(ClusterSpec::whole(1, 1), |live| async move {
         let client = client(live.served.kubeconfig.as_deref().unwrap()).await;
         let deployments: Api<Deployment> = Api::default_namespaced(client.clone());

@@ -14,7 +14,6 @@ mod invariant_revisions_only_grow;
 mod invariant_the_cluster_heals;
 mod invariant_watchers_miss_nothing;
 mod korean_terms;
-#[cfg(feature = "kube")]
 mod kube_client;
 mod kubectl;
 mod kubectl_table;
