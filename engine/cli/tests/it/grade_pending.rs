@@ -68,6 +68,7 @@ fn an_override_settles_a_pending_grade() {
     let policy = "kind: GradingPolicy\noverrides: [{student: kim, lab: keys, points: 1}]";
     home.write("grading.yaml", format!("apiVersion: labkit.dev/v1alpha1\n{policy}\n"));
     grade(&home, "keys class --policy grading.yaml", GRADEBOOK).exits_with(0);
+    assert_eq!(total_of_kim(&home), 10.0);
 }
 
 #[test]
