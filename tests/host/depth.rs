@@ -5,7 +5,7 @@
 
 use std::env;
 
-/// Whether `LABKIT_THOROUGH` is 1, as with `tests/run --thorough`.
+/// Whether `LABKIT_THOROUGH` is 1, as with `tests/run --thorough` and `--all`.
 pub fn is_thorough() -> bool {
     env::var_os("LABKIT_THOROUGH").is_some_and(|value| value == "1")
 }

@@ -8,7 +8,7 @@ use labkit_course::{
 use labkit_notation::diagnostic::{Diagnostic, render_plain};
 use labkit_text::Language;
 
-use crate::{course_files, lab, labs, lint_lab};
+use crate::{course_files, lab, lint_lab};
 
 fn built_in() -> BuiltInCourse {
     BuiltInCourse::new(Box::new(course_files()))
@@ -30,23 +30,6 @@ fn try_load(files: MemoryFiles) -> Result<LoadedCourse, Vec<Diagnostic>> {
 fn load(fields: &str) -> LoadedCourse {
     try_load(course_file(fields))
         .unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, Language::En)))
-}
-
-#[test]
-fn thorough_every_lab_keeps_its_version_with_another_title_and_can_lose_its_last_task() {
-    let (originals, mut whole, mut cut) = (labs(), Vec::new(), Vec::new());
-    for lab in &originals {
-        let (name, tasks) = (lab.name(), Vec::from_iter(lab.lab.tasks.iter().map(|task| task.id.as_str())));
-        whole.push(format!("{{lab: builtin:{name}, title: Mine}}"));
-        cut.push(format!("{{lab: builtin:{name}, tasks: [{}]}}", tasks[..tasks.len().max(2) - 1].join(", ")));
-    }
-    let [whole, cut] = [whole, cut].map(|entries| load(&format!("[{}]", entries.join(", "))));
-    for original in &originals {
-        let path = format!("builtin/{}", original.name());
-        assert_eq!(whole.labs[&path].version(), original.version(), "{path}");
-        assert_eq!(cut.labs[&path].lab.tasks.len(), original.lab.tasks.len().max(2) - 1, "{path}");
-        assert!(cut.labs[&path].invalid.is_empty(), "{:?}", cut.labs[&path].invalid);
-    }
 }
 
 #[test]

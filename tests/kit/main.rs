@@ -29,7 +29,6 @@ mod picture;
 mod program_edits;
 mod programs;
 mod raft;
-mod random_play;
 mod released;
 mod replay;
 mod rest;

@@ -75,13 +75,13 @@ pub async fn send(session: &Session, method: Method, path: &str, body: Value) {
 }
 
 /// Opens a session like `kubectl exec` or `kubectl attach`. `target` is the end of the path, with the query.
-pub async fn open(client: &Client, target: &str) -> Option<Pipe> {
+async fn open(client: &Client, target: &str) -> Option<Pipe> {
     let target = format!("/api/v1/namespaces/default/pods/{target}&stdout=true");
     client.upgrade(&target, "v5.channel.k8s.io").await.ok()
 }
 
 /// Writes to the standard input of a session, unless it has ended.
-pub async fn write(session: &Pipe, bytes: &[u8]) {
+async fn write(session: &Pipe, bytes: &[u8]) {
     let _ = session.sender.send([&[0], bytes].concat().into()).await;
 }
 

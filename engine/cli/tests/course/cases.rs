@@ -1,17 +1,24 @@
-//! Collects the tests, and decides which of them the quick run includes. It reports the others as ignored.
+//! Collects the tests, and decides which of them a run includes. It reports the others as ignored.
 //!
 //! nextest starts this program once for each test, so adding a test must be cheap: load a lab only inside its test.
 
+use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::{panic, thread};
 
 use labkit_test_host::is_thorough;
 use libtest_mimic::{Arguments, Trial};
 
+use crate::changes;
+use crate::sample::Sample;
+
 /// The thorough tests that the quick run includes, so that each kind of test always runs.
-const SAMPLE: &[&str] = &[
+const ALSO_QUICK: &[&str] = &[
     "labs::keep-it-running::submissions",
+    "labs::keep-it-running::page",
+    "labs::keep-it-running::resume_after_hours",
     "labs::lost-update::submissions",
+    "labs::lost-update::page",
     "labs::leader-election::sleep",
     "labs::leases-and-locks::sleep",
     "readmes::the-first-pod::real_clients",
@@ -25,6 +32,7 @@ const SAMPLE: &[&str] = &[
     "readmes::who-are-you::workstation",
     "drills::main::etcd-manifest::why",
     "drills::main::role-verb::why",
+    "drills::reports::hung-job::resume",
     "drills::reports::suspended::lint",
     "drills::reports::suspended::sleep",
     #[cfg(target_os = "linux")]
@@ -37,14 +45,39 @@ const SAMPLE: &[&str] = &[
     "own_kubectl::scripts::get",
 ];
 
+/// Decides how often a thorough test is in the sample, and which changes touch it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    /// Grades the right and wrong submissions of a lab or a question.
+    Submissions,
+    /// Grades the repairs of a drill.
+    Repairs,
+    /// Follows a lab's page with the clients that have this index.
+    Clients(u64),
+    /// Compares the commands of a script with the real kubectl.
+    #[cfg(target_os = "linux")]
+    Script,
+    Other,
+}
+
+/// A test that is too slow for the quick run.
+#[derive(Debug)]
+pub struct Thorough {
+    pub name: String,
+    pub kind: Kind,
+    /// The files and folders that it tests, from the root of the repository.
+    pub inputs: Vec<String>,
+}
+
 pub struct Cases {
     arguments: Arguments,
     trials: Vec<Trial>,
+    pub thorough: Vec<Thorough>,
 }
 
 impl Cases {
-    pub fn from_arguments() -> Cases {
-        Cases { arguments: Arguments::from_args(), trials: Vec::new() }
+    pub fn new(arguments: Arguments) -> Cases {
+        Cases { arguments, trials: Vec::new(), thorough: Vec::new() }
     }
 
     /// Adds a test that always runs.
@@ -52,10 +85,18 @@ impl Cases {
         self.trials.push(trial(name.into(), test));
     }
 
-    /// Adds a test that the quick run includes only if it is in [`SAMPLE`].
-    pub fn thorough(&mut self, name: String, test: impl FnOnce() + Send + 'static) {
-        let is_included = is_thorough() || SAMPLE.contains(&name.as_str());
-        self.trials.push(trial(name, test).with_ignored_flag(!is_included));
+    /// Adds a test that the quick run includes only if it is in [`ALSO_QUICK`], or if a change touches it.
+    pub fn thorough(
+        &mut self,
+        name: String,
+        kind: Kind,
+        inputs: &[String],
+        test: impl FnOnce() + Send + 'static,
+    ) {
+        if !ALSO_QUICK.contains(&name.as_str()) {
+            self.thorough.push(Thorough { name: name.clone(), kind, inputs: inputs.to_vec() });
+        }
+        self.trials.push(trial(name, test));
     }
 
     /// Whether the filter on the command line, if there is one, matches a name.
@@ -64,11 +105,26 @@ impl Cases {
     }
 
     pub fn run(self) -> ExitCode {
-        for name in SAMPLE.iter().filter(|name| self.is_selected(name)) {
-            assert!(self.trials.iter().any(|trial| trial.name() == *name), "{name} in SAMPLE is not a test");
+        for name in ALSO_QUICK.iter().filter(|name| self.is_selected(name)) {
+            assert!(self.trials.iter().any(|trial| trial.name() == *name), "{name} is not a test");
         }
-        libtest_mimic::run(&self.arguments, self.trials).exit_code()
+        // nextest names each test that it has found in the list, so the choice is not made again.
+        let left_out = if self.arguments.exact { BTreeSet::new() } else { left_out(&self.thorough) };
+        let trials = self.trials.into_iter().map(|trial| {
+            let is_ignored = left_out.contains(trial.name());
+            trial.with_ignored_flag(is_ignored)
+        });
+        libtest_mimic::run(&self.arguments, trials.collect()).exit_code()
     }
+}
+
+/// Returns the names of the thorough tests that this run does not include.
+fn left_out(tests: &[Thorough]) -> BTreeSet<&str> {
+    let sample = Sample::from_environment();
+    let touched = changes::choose(tests, &sample);
+    let is_included =
+        |test: &Thorough| touched.contains(test.name.as_str()) || (is_thorough() && sample.includes(test));
+    tests.iter().filter(|test| !is_included(test)).map(|test| test.name.as_str()).collect()
 }
 
 /// As in Rust's own harness, a test's thread has its name, which the messages of panics and skips show.

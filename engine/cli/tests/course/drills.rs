@@ -8,22 +8,33 @@ use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, lint_drill, lint_with};
 use labkit_test_host::seeds;
 
-use crate::cases::Cases;
-use crate::files::{CourseFiles, DRILLS, lab, lab_folders, lab_name};
-use crate::why;
+use crate::cases::{Cases, Kind};
+use crate::files::{CourseFiles, DRILLS, course_folder, in_repository, lab, lab_folders, lab_name};
+use crate::{resume, sleep, why};
 
 /// The number of drawn drills that are tested for each application.
 const DRAWN: u64 = 10;
 
+/// Only one in this many causes is resumed after hours, because the applications stay busy all that time.
+const LONG_BREAK_STEP: usize = 10;
+
 pub fn add_to(cases: &mut Cases) {
-    add_application(cases, MAIN, FOLDER);
-    for application in CourseFiles.list(APPLICATIONS) {
-        let folder = format!("{APPLICATIONS}/{application}");
-        add_application(cases, application.leak(), &folder);
+    let mut applications = vec![(MAIN, FOLDER.to_owned())];
+    for application in CourseFiles.list(APPLICATIONS).leak().iter() {
+        applications.push((application, format!("{APPLICATIONS}/{application}")));
+    }
+    let mut cause_count: usize = 0;
+    for (application, folder) in applications {
+        add_application(cases, application, &folder);
+        for cause in causes_in(&folder) {
+            add_cause(cases, application, &folder, cause, cause_count);
+            cause_count += 1;
+        }
     }
     for name in CourseFiles.list(QUESTIONS) {
         let folder: &str = question_folder(&name).leak();
-        cases.thorough(format!("drills::questions::{name}::lint"), || check_question(&lab(folder)));
+        let test = format!("drills::questions::{name}::lint");
+        cases.thorough(test, Kind::Submissions, &[in_repository(folder)], || check_question(&lab(folder)));
     }
     cases.quick("drills::the_practice_exam_has_every_question", the_practice_exam_has_every_question);
     cases.quick("drills::every_cause_has_an_expected_explanation", why::check_table);
@@ -36,22 +47,49 @@ pub fn add_to(cases: &mut Cases) {
 
 fn add_application(cases: &mut Cases, application: &'static str, folder: &str) {
     let prefix = format!("drills::{application}");
-    cases.thorough(format!("{prefix}::healthy::lint"), || check_lint(&healthy(application)));
-    cases.thorough(format!("{prefix}::healthy::why"), || why::check_healthy(catalogue(application)));
-
-    let files = CourseFiles.list(&format!("{folder}/causes"));
-    assert!(!files.is_empty(), "{folder} has no causes");
-    for cause in files.leak().iter().filter_map(|file| file.strip_suffix(".yaml")) {
-        cases.thorough(format!("{prefix}::{cause}::lint"), || check_lint(&broken(application, cause)));
-        cases.thorough(format!("{prefix}::{cause}::why"), || why::check_broken(&broken(application, cause)));
-        cases.thorough(format!("{prefix}::{cause}::sleep"), || check_sleep(&broken(application, cause)));
-    }
-
+    let inputs = application_files(folder);
+    cases.thorough(format!("{prefix}::healthy::lint"), Kind::Repairs, &inputs, || {
+        check_lint(&healthy(application));
+    });
+    cases.thorough(format!("{prefix}::healthy::why"), Kind::Other, &inputs, || {
+        why::check_healthy(catalogue(application));
+    });
     for number in 1..=u32::try_from(seeds(DRAWN, DRAWN)).unwrap() {
-        cases.thorough(format!("{prefix}::number-{number}::lint"), move || {
+        cases.thorough(format!("{prefix}::number-{number}::lint"), Kind::Other, &inputs, move || {
             check_lint(&catalogue(application).draw(number));
         });
     }
+}
+
+/// `index` counts the causes of all applications.
+fn add_cause(cases: &mut Cases, application: &'static str, folder: &str, cause: &'static str, index: usize) {
+    let prefix = format!("drills::{application}::{cause}");
+    let own_file = [in_repository(&format!("{folder}/causes/{cause}.yaml"))];
+    let all_files = [own_file.to_vec(), application_files(folder)].concat();
+    let drill = || broken(application, cause);
+    cases.thorough(format!("{prefix}::lint"), Kind::Repairs, &all_files, move || check_lint(&drill()));
+    cases.thorough(format!("{prefix}::why"), Kind::Other, &own_file, move || why::check_broken(&drill()));
+
+    let mut add = |test: &str, check: fn(&LabFolder)| {
+        cases.thorough(format!("{prefix}::{test}"), Kind::Other, &own_file, move || check(&as_lab(&drill())));
+    };
+    add("sleep", sleep::check);
+    add("resume", resume::check_short_break);
+    if index.is_multiple_of(LONG_BREAK_STEP) {
+        add("resume_after_hours", resume::check_long_break);
+    }
+}
+
+/// Returns the files that all drills of an application share.
+fn application_files(folder: &str) -> Vec<String> {
+    let paths = CourseFiles.list(folder).into_iter().map(|name| format!("{folder}/{name}"));
+    paths.filter(|path| course_folder().join(path).is_file()).map(|path| in_repository(&path)).collect()
+}
+
+fn causes_in(folder: &str) -> BTreeSet<&'static str> {
+    let files = CourseFiles.list(&format!("{folder}/causes"));
+    assert!(!files.is_empty(), "{folder} has no causes");
+    files.leak().iter().filter_map(|file| file.strip_suffix(".yaml")).collect()
 }
 
 fn catalogue(application: &str) -> &'static Catalogue {
@@ -74,8 +112,8 @@ fn check_lint(drill: &Drill<'_>) {
     assert_eq!(result.warnings, []);
 }
 
-fn check_sleep(drill: &Drill<'_>) {
-    crate::sleep::check(&labkit_course::load_lab(&drill.files(), &drill.name()).unwrap());
+fn as_lab(drill: &Drill<'_>) -> LabFolder {
+    labkit_course::load_lab(&drill.files(), &drill.name()).unwrap()
 }
 
 fn check_question(lab: &LabFolder) {

@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use labkit_course::drills::Drills;
-use labkit_course::{Files, LabFolder, load_drills, load_lab};
+use labkit_course::{Files, LabFolder, MemoryFiles, Submission, load_drills, load_lab};
+use labkit_live::session::load_submission;
 use labkit_notation::diagnostic::{Diagnostic, render_plain};
 use labkit_text::Language;
 use serde::Deserialize;
@@ -59,6 +60,11 @@ pub fn lab_folders() -> impl Iterator<Item = &'static str> {
     OUTLINE.sessions.iter().flat_map(|session| &session.labs).map(String::as_str)
 }
 
+/// Returns the path from the repository's root for a path in the course.
+pub fn in_repository(path: &str) -> String {
+    format!("labs/{path}")
+}
+
 pub fn lab_name(folder: &str) -> &str {
     folder.rsplit('/').next().unwrap()
 }
@@ -68,7 +74,14 @@ pub fn lab(folder: &str) -> LabFolder {
     valid(load_lab(&CourseFiles, folder).and_then(LabFolder::with_valid_submissions))
 }
 
+/// Writes a submission as a file, and loads that as the grader does.
 #[track_caller]
-fn valid<T>(loaded: Result<T, Vec<Diagnostic>>) -> T {
+pub fn from_its_file(lab: &LabFolder, submission: &Submission) -> Submission {
+    let files = MemoryFiles([("submission.yaml".to_owned(), submission.to_yaml().into_bytes())].into());
+    valid(load_submission(&files, "", &lab.lab))
+}
+
+#[track_caller]
+pub fn valid<T>(loaded: Result<T, Vec<Diagnostic>>) -> T {
     loaded.unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, Language::En)))
 }

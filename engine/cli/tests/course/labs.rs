@@ -7,17 +7,26 @@ use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_sim::Pace;
 use labkit_test_host::seeds;
 
-use crate::cases::Cases;
-use crate::digests;
-use crate::files::{lab, lab_folders, lab_name};
+use crate::cases::{Cases, Kind};
+use crate::files::{in_repository, lab, lab_folders, lab_name};
+use crate::{copies, digests, reference, resume, sleep};
 
 pub fn add_to(cases: &mut Cases) {
     for folder in lab_folders() {
         let name = lab_name(folder);
         cases.quick(format!("labs::{name}::solution"), || check_solution(&lab(folder)));
-        cases.quick(format!("labs::{name}::copy"), || crate::copies::check(&lab(folder)));
-        cases.thorough(format!("labs::{name}::submissions"), || check_submissions(&lab(folder)));
-        cases.thorough(format!("labs::{name}::sleep"), || crate::sleep::check(&lab(folder)));
+        cases.quick(format!("labs::{name}::copy"), || copies::check(&lab(folder)));
+
+        let inputs = [in_repository(folder)];
+        let mut add = |test: &str, kind: Kind, check: fn(&LabFolder)| {
+            cases.thorough(format!("labs::{name}::{test}"), kind, &inputs, move || check(&lab(folder)));
+        };
+        add("submissions", Kind::Submissions, check_submissions);
+        add("page", Kind::Other, check_page);
+        add("reference", Kind::Other, reference::check);
+        add("sleep", Kind::Other, sleep::check);
+        add("resume", Kind::Other, resume::check_short_break);
+        add("resume_after_hours", Kind::Other, resume::check_long_break);
     }
 }
 
@@ -33,7 +42,7 @@ fn check_solution(lab: &LabFolder) {
 }
 
 /// `start/` does not pass, each submission in `right/` does, and each in `wrong/` fails exactly the checks that it
-/// names. Pasting the page's commands earns at most a quarter of the points, and no task is done before its text ends.
+/// names.
 ///
 /// With several seeds, as in `just soak`, the mutants and the probes must also find nothing.
 fn check_submissions(lab: &LabFolder) {
@@ -53,14 +62,17 @@ fn check_submissions(lab: &LabFolder) {
     let submissions = 2 + lab.right.len() + lab.wrong.len();
     assert!(result.runs >= seeds * submissions as u64, "only {} runs", result.runs);
 
-    let pasted = labkit_sim::run(Pace::Virtual, 1, |world| labkit_workbench::paste(world, lab)).unwrap();
-    assert!(4 * pasted.points.points <= pasted.points.points_max, "{pasted:?}");
-    assert_eq!(pasted.unexplained_gaps, []);
-    assert_eq!(labkit_sim::run(Pace::Virtual, 1, |world| labkit_workbench::follow_text(world, lab)), []);
-
     if is_soak {
         assert_eq!(result.survivors, [], "mistakes that cost nothing, and are not declared equivalent");
         assert_eq!(result.findings, [], "pauses that cost points, or shortcuts that earn some");
         assert!(result.mutants + result.edits > 2 * result.equivalent.len() as u64);
     }
+}
+
+/// Pasting the page's commands earns at most a quarter of the points, and no task is done before its text ends.
+fn check_page(lab: &LabFolder) {
+    let pasted = labkit_sim::run(Pace::Virtual, 1, |world| labkit_workbench::paste(world, lab)).unwrap();
+    assert!(4 * pasted.points.points <= pasted.points.points_max, "{pasted:?}");
+    assert_eq!(pasted.unexplained_gaps, []);
+    assert_eq!(labkit_sim::run(Pace::Virtual, 1, |world| labkit_workbench::follow_text(world, lab)), []);
 }

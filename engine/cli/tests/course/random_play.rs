@@ -1,27 +1,28 @@
 //! Random actions in live labs. The score of the live lab must be the same as that of the exported submission.
-//! `LABKIT_SEEDS` sets the number of runs, and `LABKIT_PLAY` repeats a single one.
+//! Each lab has one run, unless `LABKIT_SEEDS` sets the number of all runs.
 
 use std::time::Duration;
 
 use http::Method;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::Client;
-use labkit_cluster::etcd::{DeleteRangeRequest, PutRequest, RangeRequest};
+use labkit_cluster::etcd::{Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest};
 use labkit_course::{LabFolder, Submission};
 use labkit_live::session::Session;
 use labkit_notation::duration::LabDuration;
+use labkit_replay::{GradeOptions, grade};
 use labkit_reports::report::Report;
 use labkit_sim::{Pace, Rng, Seed, run};
-use labkit_test_host::{is_thorough, number_in};
+use labkit_test_host::number_in;
 use rand::seq::SliceRandom;
 use rand::{Rng as _, RngCore};
 use serde_json::{Value, json};
 
-use crate::labs;
-use crate::replay::{grade_file, open, put_if_unchanged, write};
+use crate::cases::{Cases, Kind};
+use crate::files::{from_its_file, in_repository, lab, lab_folders, lab_name};
 
-/// The quick run plays every sixteenth lab of the course, and the thorough run all.
-const SAMPLE_STEP: usize = 16;
+/// The quick run plays every sixteenth lab of the course.
+const QUICK_STEP: u64 = 16;
 
 /// Few runs earn points by chance, so the quick run includes one that does.
 const EARNS_POINTS: u64 = 15;
@@ -32,41 +33,27 @@ const BREAK_STEP: u64 = 7;
 const FIRST_BREAK: u64 = 5;
 const BREAK: Duration = Duration::from_secs(70 * 60);
 
-#[test]
-fn a_submission_gets_the_same_points_as_the_live_lab() {
-    let labs = labs();
-    let only = number_in("LABKIT_PLAY");
-    let plays: Vec<u64> = match (only, number_in("LABKIT_SEEDS")) {
-        (Some(play), _) => vec![play],
-        (None, Some(count)) => (0..count).collect(),
-        (None, None) if is_thorough() => (0..labs.len() as u64).collect(),
-        (None, None) => {
-            (0..labs.len() as u64).step_by(SAMPLE_STEP).chain([FIRST_BREAK, EARNS_POINTS]).collect()
-        }
-    };
-    let (mut differing, mut earned) = (Vec::new(), 0);
-    for &play in &plays {
-        let lab = &labs[usize::try_from(play).unwrap() % labs.len()];
-        let (live, submission) = played(lab, play);
-        let graded = grade_file(lab, &submission, play);
-        eprintln!("play {play} of {}: {:?}", lab.lab.metadata.name, verdicts(&live));
-        earned += u32::from(live.points > 0);
-        if verdicts(&live) != verdicts(&graded) {
-            differing.push(format!(
-                "play {play} of {}: {} live, {} graded\n  live   {:?}\n  graded {:?}",
-                lab.lab.metadata.name,
-                live.points,
-                graded.points,
-                verdicts(&live),
-                verdicts(&graded)
-            ));
-            if only.is_some() {
-                differing.push(serde_yaml::to_string(&submission).unwrap());
-            }
+pub fn add_to(cases: &mut Cases) {
+    let mut folders: Vec<&str> = lab_folders().collect();
+    folders.sort_unstable();
+    let count = number_in("LABKIT_SEEDS").unwrap_or(folders.len() as u64);
+    for (play, folder) in (0..count).zip(folders.into_iter().cycle()) {
+        let name = format!("labs::{}::random_play-{play}", lab_name(folder));
+        let test = move || check(&lab(folder), play);
+        if play.is_multiple_of(QUICK_STEP) || [FIRST_BREAK, EARNS_POINTS].contains(&play) {
+            cases.quick(name, test);
+        } else {
+            cases.thorough(name, Kind::Other, &[in_repository(folder)], test);
         }
     }
-    assert!(only.is_some() || earned > 0, "no run earned a point");
-    assert!(differing.is_empty(), "{} of {}:\n{}", differing.len(), plays.len(), differing.join("\n"));
+}
+
+fn check(lab: &LabFolder, play: u64) {
+    let (live, submission) = played(lab, play);
+    let options = GradeOptions { seed: play, ..GradeOptions::default() };
+    let graded = grade(lab, &from_its_file(lab, &submission), &options);
+    assert_eq!(verdicts(&live), verdicts(&graded), "live and graded:\n{}", submission.to_yaml());
+    assert!(play != EARNS_POINTS || live.points > 0, "set EARNS_POINTS to a run that earns points");
 }
 
 /// Checks with points.
@@ -202,12 +189,15 @@ impl Student {
     async fn use_a_shell(&mut self) {
         let Some(client) = self.client().filter(|_| self.allows("create")) else { return };
         let Some(name) = self.some_pod(&client).await else { return };
-        let target = format!("{name}/exec?command=sh&stdin=true&tty={}", self.rng.gen_bool(0.5));
-        let Some(shell) = open(&client, &target).await else { return };
+        let query = format!("command=sh&stdin=true&tty={}&stdout=true", self.rng.gen_bool(0.5));
+        let target = format!("/api/v1/namespaces/default/pods/{name}/exec?{query}");
+        let Ok(shell) = client.upgrade(&target, "v5.channel.k8s.io").await else { return };
         let lines: [&[u8]; 5] =
             [b"kill 1\n", b"rm -r /usr/share/nginx\n", b"sleep 3\n", b"echo \xff > /tmp/a\n", b"exit\n"];
         for _ in 0..self.rng.gen_range(1..4) {
-            write(&shell, lines.choose(&mut self.rng).unwrap()).await;
+            // Channel 0 is the standard input. The shell may have ended.
+            let frame = [&[0], *lines.choose(&mut self.rng).unwrap()].concat();
+            drop(shell.sender.send(frame.into()).await);
             tokio::time::sleep(Duration::from_millis(self.rng.gen_range(1..2_000))).await;
         }
     }
@@ -222,7 +212,12 @@ impl Student {
         let Ok(read) = etcdctl.range(RangeRequest::key(key)).await else { return };
         let revision =
             read.kvs.first().map_or(0, |found| found.mod_revision) + i64::from(self.rng.gen_bool(0.3));
-        drop(etcdctl.txn(put_if_unchanged(key, key, revision)).await);
+        let put_if_unchanged = TxnRequest {
+            compare: vec![Compare::mod_revision(key.to_owned(), revision)],
+            success: vec![RequestOp::Put(PutRequest::new(key.to_owned(), "x"))],
+            failure: Vec::new(),
+        };
+        drop(etcdctl.txn(put_if_unchanged).await);
     }
 
     async fn change(&mut self) {

@@ -12,8 +12,8 @@ use labkit_course::page::{Directive, Page, answer_command, by_task};
 use labkit_test_host::{has, isolated, reserve_port};
 use serde_json::Value;
 
-use crate::cases::Cases;
-use crate::files::{course_folder, lab_folders, lab_name};
+use crate::cases::{Cases, Kind};
+use crate::files::{course_folder, in_repository, lab_folders, lab_name};
 use crate::home::{CommandOutput, Home, wait_for};
 
 /// Commands that do not end by themselves, and therefore run in the background.
@@ -31,11 +31,18 @@ const TOOLS: [&str; 18] = [
 
 /// The kubectl and etcdctl that the student uses.
 #[derive(Clone, Copy, PartialEq)]
-enum Clients {
+pub enum Clients {
     Real,
     BuiltIn,
     Workstation,
 }
+
+/// Each kind of clients, with the name of its tests.
+pub const CLIENTS: [(&str, Clients); 3] = [
+    ("real_clients", Clients::Real),
+    ("built_in_clients", Clients::BuiltIn),
+    ("workstation", Clients::Workstation),
+];
 
 impl Clients {
     /// The programs that must be installed.
@@ -319,12 +326,9 @@ fn follow_readme(lab: &Path, clients: Clients) {
 
 pub fn add_to(cases: &mut Cases) {
     for folder in lab_folders() {
-        for (label, clients) in [
-            ("real_clients", Clients::Real),
-            ("built_in_clients", Clients::BuiltIn),
-            ("workstation", Clients::Workstation),
-        ] {
-            cases.thorough(format!("readmes::{}::{label}", lab_name(folder)), move || {
+        for (index, (label, clients)) in (0..).zip(CLIENTS) {
+            let name = format!("readmes::{}::{label}", lab_name(folder));
+            cases.thorough(name, Kind::Clients(index), &[in_repository(folder)], move || {
                 if clients.programs().iter().all(|program| has(program)) {
                     follow_readme(&course_folder().join(folder), clients);
                 }

@@ -1,23 +1,21 @@
-//! Works through the course's solutions in live labs, with a break and a resume before the last task. The work earns all
-//! points live, after another resume, and in grading, each on a computer with another date.
+//! Works through a solution in a live lab, with a break and a resume before the last task. The work earns all points
+//! live, after another resume, and in grading, each on a computer with another date.
 
-use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use labkit_checks::failed_check;
-use labkit_course::{Files, LabFolder, MemoryFiles, load_course, load_drills, load_lab};
-use labkit_notation::diagnostic::render_plain;
+use labkit_course::LabFolder;
+use labkit_live::Snapshot;
+use labkit_live::session::{Session, boot_cluster};
 use labkit_notation::duration::millis;
 use labkit_replay::{GradeOptions, grade, steps_by_task};
 use labkit_reports::report::StepOutcome;
-use labkit_sim::Pace;
+use labkit_sim::{Pace, Seed};
 use labkit_steps::{RequestTarget, Step, Templates, run_step, with_templates_evaluated};
-use labkit_text::{Language, Text};
+use labkit_text::Text;
 use serde_json::json;
 
-use super::snapshot::Snapshot;
-use super::submission_file::load_submission;
-use super::{Session, boot_cluster};
+use crate::files::from_its_file;
 
 const FALSE_ALARM: &str = "a false alarm";
 const SEED: u64 = 1;
@@ -28,86 +26,12 @@ const TYPING: Duration = Duration::from_millis(20);
 /// How long the student waits for a task to end.
 const PATIENCE_SECONDS: u32 = 600;
 
-struct Course(PathBuf);
-
-impl Files for Course {
-    fn read(&self, path: &str) -> std::io::Result<Vec<u8>> {
-        std::fs::read(self.0.join(path))
-    }
-
-    fn list(&self, folder: &str) -> Vec<String> {
-        let entries = std::fs::read_dir(self.0.join(folder)).into_iter().flatten().flatten();
-        let mut names: Vec<String> =
-            entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
-        names.sort();
-        names
-    }
+pub fn check_short_break(lab: &LabFolder) {
+    assert_eq!(problems(lab, SHORT_BREAK), [""; 0]);
 }
 
-fn course() -> Course {
-    Course(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../labs"))
-}
-
-/// Returns a drill for each selected cause, with the cause's name.
-fn drills(is_selected: fn(&str) -> bool) -> Vec<(String, LabFolder)> {
-    let mut labs = Vec::new();
-    for catalogue in load_drills(&course()).unwrap().unwrap().catalogues {
-        for cause in catalogue.causes.iter().filter(|(name, _)| is_selected(name)) {
-            let drill = catalogue.unnumbered(vec![cause]);
-            labs.push((cause.0.clone(), load_lab(&drill.files(), &drill.name()).unwrap()));
-        }
-    }
-    labs
-}
-
-fn labs() -> Vec<(String, LabFolder)> {
-    load_course(&course()).unwrap().labs.into_iter().collect()
-}
-
-#[test]
-fn a_solution_and_a_repair_keep_their_points() {
-    let path = "session-0/keep-it-running";
-    check(vec![(path.to_owned(), load_lab(&course(), path).unwrap())], LONG_BREAK);
-    check(drills(|cause| cause == "hung-job"), SHORT_BREAK);
-}
-
-#[test]
-fn thorough_every_solution_keeps_its_points_on_another_day() {
-    check(labs(), SHORT_BREAK);
-}
-
-#[test]
-fn thorough_every_repair_keeps_its_points_on_another_day() {
-    check(drills(|_| true), SHORT_BREAK);
-}
-
-#[test]
-fn thorough_every_solution_keeps_its_points_in_a_lab_that_was_open_for_hours() {
-    check(labs(), LONG_BREAK);
-}
-
-/// The applications of the drills stay busy, so all causes would take about an hour.
-#[test]
-fn thorough_every_tenth_repair_keeps_its_points_in_a_lab_that_was_open_for_hours() {
-    check(drills(|_| true).into_iter().step_by(10).collect(), LONG_BREAK);
-}
-
-/// `LABKIT_PLAY` selects one of the labs by the number in the output.
-#[track_caller]
-fn check(labs: Vec<(String, LabFolder)>, pause: Duration) {
-    assert!(!labs.is_empty());
-    let only = labkit_test_host::number_in("LABKIT_PLAY");
-    let mut failed = Vec::new();
-    for (number, (name, lab)) in
-        (0..).zip(&labs).filter(|(number, _)| only.is_none_or(|only| only == *number))
-    {
-        let problems = problems(lab, pause);
-        eprintln!("play {number} of {name}: {problems:?}");
-        if !problems.is_empty() {
-            failed.push(name);
-        }
-    }
-    assert!(failed.is_empty(), "{failed:?}");
+pub fn check_long_break(lab: &LabFolder) {
+    assert_eq!(problems(lab, LONG_BREAK), [""; 0]);
 }
 
 fn problems(lab: &LabFolder, pause: Duration) -> Vec<String> {
@@ -132,11 +56,7 @@ fn problems(lab: &LabFolder, pause: Duration) -> Vec<String> {
         let check = async |session: &Session| session.check().await;
         reports.push(("resumed", sit_down(lab, "2028-07-01T20:15:07Z", Some(&saved), &mut problems, check)));
     }
-    let files = MemoryFiles([("submission.yaml".to_owned(), submission.to_yaml().into_bytes())].into());
-    let submission = match load_submission(&files, "", &lab.lab) {
-        Ok(submission) => submission,
-        Err(diagnostics) => return vec![render_plain(&diagnostics, Language::En)],
-    };
+    let submission = from_its_file(lab, &submission);
     let graded = grade(
         lab,
         &submission,
@@ -181,7 +101,8 @@ fn sit_down<T>(
 
 /// Does the solution's steps in a task, answers its questions, and waits until it ends.
 async fn solve(session: &Session, lab: &LabFolder, index: usize) {
-    let solution = lab.solution.with_variants(&session.inner.variants);
+    let (_, variants) = lab.draw_variants(Seed(SEED));
+    let solution = lab.solution.with_variants(&variants);
     let task = &session.lab().tasks[index];
     {
         // A solution is written for grading, where no task ends before its last step.
@@ -190,7 +111,7 @@ async fn solve(session: &Session, lab: &LabFolder, index: usize) {
             act(session, &step).await;
             note_false_alarm(session);
         }
-        while task.is_in_progress(&session.inner.run) {
+        while task.is_in_progress(session.run()) {
             tokio::time::sleep(TYPING).await;
         }
         for question in task.checks.iter().filter_map(|check| check.answer.as_ref()) {
@@ -200,7 +121,7 @@ async fn solve(session: &Session, lab: &LabFolder, index: usize) {
         }
     }
     for _ in 0..PATIENCE_SECONDS {
-        if session.inner.state.lock().done.contains_key(&index) {
+        if session.task_index() > index || session.has_task_ended() {
             return session.wait_for_setup().await;
         }
         tokio::time::sleep(Duration::from_secs(1)).await;
@@ -219,7 +140,7 @@ fn note_false_alarm(session: &Session) {
 
 /// Runs a step. The recorder finds its requests in the trace, like those of a student's kubectl.
 async fn act(session: &Session, step: &Step) {
-    let run = &session.inner.run;
+    let run = session.run();
     // A template may refer to an object that an earlier failure has left out.
     let Ok(step) = with_templates_evaluated(run, step).await else { return };
     if let Some(answer) = step.answer {
@@ -231,7 +152,7 @@ async fn act(session: &Session, step: &Step) {
     if !run.holds_messages() {
         tokio::time::sleep(TYPING).await;
     }
-    let moment = session.moment();
+    let moment = run.moment();
     let has_succeeded = run_step(run, &step, Templates::Literal, None).await.is_ok();
     let is_command = match step.as_verb().request_target() {
         RequestTarget::None => has_succeeded && step.wait.is_none(),
@@ -242,6 +163,6 @@ async fn act(session: &Session, step: &Step) {
     };
     if is_command {
         let outcome = Some(StepOutcome::of_success(has_succeeded));
-        session.inner.recorder.record_step(moment, Step { task: None, at: None, outcome, ..step });
+        session.record_step(moment, Step { task: None, at: None, outcome, ..step });
     }
 }

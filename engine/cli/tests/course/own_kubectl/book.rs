@@ -73,6 +73,13 @@ impl Page {
         }
     }
 
+    pub fn path(&self) -> PathBuf {
+        match self {
+            Page::Lab(folder) => course_folder().join(folder),
+            Page::Chapter(path) | Page::Table(path) => path.clone(),
+        }
+    }
+
     pub fn script(&self) -> String {
         match self {
             Page::Lab(folder) => lab(folder),

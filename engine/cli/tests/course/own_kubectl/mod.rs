@@ -53,19 +53,26 @@ use std::path::{Path, PathBuf};
 use labkit_test_host::{KUBECTL_MINOR, find_program, has, is_kubectl_in};
 
 use self::script::{Call, Side};
-use crate::cases::Cases;
+use crate::cases::{Cases, Kind};
+use crate::files::repository;
 
 /// The minor version that labkit's kubectl imitates. A newer kubectl is no reference for it.
 const OWN_MINOR: u32 = 36;
 
 fn data(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/course/own_kubectl").join(name)
+    repository().join("engine/cli/tests/course/own_kubectl").join(name)
+}
+
+/// Returns a path from the root of the repository.
+fn relative(path: &Path) -> String {
+    path.strip_prefix(repository()).unwrap().display().to_string()
 }
 
 pub fn add_to(cases: &mut Cases) {
     for path in book::files(&data("scripts"), ".sh") {
         let name = format!("own_kubectl::scripts::{}", path.file_stem().unwrap().display());
-        cases.thorough(name, move || check(&std::fs::read_to_string(path).unwrap()));
+        let inputs = [relative(&path)];
+        cases.thorough(name, Kind::Script, &inputs, move || check(&std::fs::read_to_string(path).unwrap()));
     }
     for page in book::pages() {
         let name = format!("own_kubectl::pages::{}", page.name());
@@ -75,7 +82,7 @@ pub fn add_to(cases: &mut Cases) {
         }
         let script = page.script();
         if script.lines().any(|line| !line.starts_with('#') && line.contains("kubectl ")) {
-            cases.thorough(name, move || check(&script));
+            cases.thorough(name, Kind::Other, &[relative(&page.path())], move || check(&script));
         }
     }
 }

@@ -125,6 +125,11 @@ impl Session {
             None => Command::single(&step.command()),
         };
         self.inner.recorder.note_command(moment.at, command);
+        self.record_step(moment, step);
+    }
+
+    /// Records a step that the trace does not show.
+    pub fn record_step(&self, moment: Moment, step: Step) {
         self.inner.recorder.record_step(moment, step);
     }
 }

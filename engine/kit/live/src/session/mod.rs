@@ -28,8 +28,6 @@ mod restore;
 mod setback;
 pub(crate) mod snapshot;
 mod snapshot_submission;
-#[cfg(test)]
-mod solution_tests;
 mod store;
 mod stored_snapshot;
 mod submission_file;
@@ -256,6 +254,10 @@ impl Session {
     /// The simulation. Panics on a real cluster.
     pub fn cluster(&self) -> &Cluster {
         self.inner.run.simulation()
+    }
+
+    pub fn run(&self) -> &Arc<Run> {
+        &self.inner.run
     }
 
     pub fn world(&self) -> &World {

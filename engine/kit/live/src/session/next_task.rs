@@ -130,7 +130,7 @@ impl Session {
     }
 
     /// Waits for the right to evaluate and end the current task.
-    pub(super) async fn lock_judging(&self) -> MutexGuard<'_, ()> {
+    pub async fn lock_judging(&self) -> MutexGuard<'_, ()> {
         let guard = self.inner.judging.lock().await;
         self.wait_for_setup().await;
         guard

@@ -52,7 +52,7 @@ impl Session {
 
     /// Finds a deleted object that an open check needs. Reports the earliest deletion, because undoing it brings the
     /// later ones back, too.
-    pub(super) fn missing_object(&self, checks: &[CheckReport]) -> Option<Setback> {
+    pub fn missing_object(&self, checks: &[CheckReport]) -> Option<Setback> {
         let run = &self.inner.run;
         let mut deletions = self.inner.changes.as_ref()?.deleted_by_users();
         // An owner replaces its objects.
