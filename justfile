@@ -8,6 +8,10 @@ check:
     scripts/check
     cargo run --quiet -p labkit-cli -- schema --check
 
+# Lints the code that only the engine for browsers compiles.
+check-module:
+    scripts/wasm clippy --no-deps --lib --examples -- -D warnings
+
 # Checks the licences, sources and security advisories of the dependencies. Requires cargo-deny and a network.
 deny:
     cargo deny --workspace check
@@ -16,14 +20,14 @@ deny:
 fix:
     cargo fmt --all
     scripts/npm && npm run --silent fix
-    cargo clippy --workspace --all-targets --features labkit-tests/kube --fix --allow-dirty --allow-staged
+    cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
     cargo run --quiet -p labkit-cli -- schema
 
 # Compiles the .proto files of etcd and Kubernetes, and writes the OpenAPI schemas of the kinds. Commit the result.
 protos:
     cargo run --quiet --manifest-path scripts/protos/Cargo.toml --target-dir target/protos
 
-# The quick tests, or those whose name contains FILTER. `just test --thorough` runs all tests.
+# The quick tests, or those whose name contains FILTER. `just test --help` lists the larger runs.
 test *FILTER:
     ./tests/run {{FILTER}}
 
@@ -101,7 +105,7 @@ soak: && heal
     LABKIT_SEEDS=200 LABKIT_THOROUGH=1 cargo test --workspace --test course -- ::number-
     LABKIT_SEEDS=1000 cargo test --workspace --test it -- a_class etcd::invariant_
     LABKIT_SEEDS=200 cargo test --workspace --lib --test it -- copies::
-    LABKIT_SEEDS=300 cargo test --workspace --test kit -- random_play
+    LABKIT_SEEDS=300 LABKIT_THOROUGH=1 cargo test --workspace --test course -- ::random_play
     LABKIT_SEEDS=2000 cargo test --workspace --test kit -- one_judge
     LABKIT_SEEDS=2000 cargo test --workspace --test it -- random_terms
     LABKIT_SEEDS=10000 cargo test --workspace --test work -- random_histories

@@ -7,7 +7,7 @@ import { basename } from "node:path";
 import { after, describe, test } from "node:test";
 import { parse } from "yaml";
 import { launch, serveFolder } from "./browser.js";
-import { isThorough, THOROUGH } from "./depth.js";
+import { isThorough, sampleOf, THOROUGH } from "./depth.js";
 import { grade, LABS, pageOf, SITE } from "./site.js";
 import { Student } from "./student.js";
 
@@ -16,12 +16,12 @@ const SCRIPTED_QUESTIONS = "#task-your-turn ~ .question, .question:not(pre ~ *, 
 const BLOCKS = `main pre > code:not([class*=language-], :is(${SCRIPTED_QUESTIONS}) *)`;
 /** Blocks whose commands do not end by themselves. Their output goes to the file `shown`, where `find` scripts read it. */
 const LONG_RUNNING = /--watch|etcdctl watch|sh controller\.sh/;
-const IN_CHROMIUM = isThorough ? LABS : ["session-0/run-a-pod"];
+const IN_CHROMIUM = isThorough ? sampleOf("play", LABS) : ["session-0/run-a-pod"];
 /**
  * These labs are also played in English, and in Firefox. The other English pages are compared with the Korean ones, and
  * the tests `readmes::` run their commands.
  */
-const SAMPLE = ["session-1/the-first-pod", "session-2/kill-the-leader", "session-3/who-are-you"];
+const ALWAYS_PLAYED = ["session-1/the-first-pod", "session-2/kill-the-leader", "session-3/who-are-you"];
 /** Advances the lab's clock by the time that a student needs to read a paragraph. */
 const READ_ON = `labkit clock --json | grep -q '"paused": *true' || labkit clock +3s`;
 
@@ -147,7 +147,7 @@ function testIn(name, labs, drills) {
       inNewPage((student) => play(student, "ko", lab)),
     );
   }
-  for (const lab of SAMPLE) {
+  for (const lab of ALWAYS_PLAYED) {
     test(
       `en/${lab} earns full marks in ${name}`,
       THOROUGH,
@@ -177,18 +177,23 @@ async function giveUpDrill(student, drill) {
 describe("pages of labs", () => {
   after(site.close);
 
-  test(`${LABS.length} labs offer the same commands in English and Korean`, async (context) => {
-    const browser = await launch();
-    context.after(() => browser.close());
-    const student = new Student(await browser.newPage());
-    for (const lab of LABS) {
-      assert.deepEqual(await commandsOf(student, "ko", lab), await commandsOf(student, "en", lab));
+  describe("languages", () => {
+    /** @type {ReturnType<typeof launch> | undefined} */
+    let browser;
+    after(async () => (await browser)?.close());
+    for (const lab of sampleOf("languages", LABS)) {
+      test(`${lab} offers the same commands in English and Korean`, async (context) => {
+        browser ??= launch();
+        const student = new Student(await (await browser).newPage());
+        context.after(() => student.page.close());
+        assert.deepEqual(await commandsOf(student, "ko", lab), await commandsOf(student, "en", lab));
+        assert.deepEqual(student.errors, []);
+      });
     }
-    assert.deepEqual(student.errors, []);
   });
 
   const drills = readdirSync("labs/drills/applications").map((application) => `${application}-42`);
   // The labs run at the same time, because they wait most of the time. In Firefox, only one page can have the focus.
   describe("Chromium", { concurrency: 3 }, () => testIn("chromium", IN_CHROMIUM, drills));
-  describe("Firefox", THOROUGH, () => testIn("firefox", SAMPLE, ["ledger-42"]));
+  describe("Firefox", THOROUGH, () => testIn("firefox", ALWAYS_PLAYED, ["ledger-42"]));
 });

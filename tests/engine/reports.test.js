@@ -9,7 +9,7 @@ import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
 import { instantiate } from "../../book/theme/engine/wasi.js";
-import { isThorough } from "../browser/depth.js";
+import { isThorough, sampleOf } from "../browser/depth.js";
 import { ENGINE, GRADER, LABS, labkit } from "../browser/site.js";
 
 /** @typedef {{ course: string, lab: string, submission: string, seed: number }} Job See engine/web/examples/grader.rs. */
@@ -64,7 +64,8 @@ test("a panic is reported with its message", async () => {
   assert.throws(() => engine.call("start", [start, "{}"]), /panicked at .*\n.*missing field `folder`/);
 });
 
-const labs = [...LABS.map((lab) => ({ course: "labs", lab })), { course: "tests/browser/course", lab: "copy-a-map" }];
+const builtIn = sampleOf("reports", LABS).map((lab) => ({ course: "labs", lab }));
+const labs = [...builtIn, { course: "tests/browser/course", lab: "copy-a-map" }];
 const seeds = isThorough ? [1, 2, 3] : [1];
 const options = { skip: !grader && "--engine was given without --grader" };
 for (const { course, lab } of labs) {
