@@ -1,4 +1,4 @@
-# Runs the steps of .ci/run side by side, lints the module, and builds the book. These must pass for each change and for a release.
+# Runs the steps of .ci/run in two jobs, and builds the book. These must pass for each change and for a release.
 name: ci
 
 on:
@@ -16,27 +16,29 @@ concurrency:
 
 jobs:
   step:
-    name: ${{ matrix.step }}
+    name: ${{ matrix.steps }}
     strategy:
       fail-fast: false
       matrix:
-        step: [check, tests, module]
+        # The tests in a browser use the program that the other tests have built.
+        steps: [check, tests module]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
+          # tests/run compares with the base of the change.
+          fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/rust
         with:
-          cache: ${{ matrix.step }}
+          cache: ${{ matrix.steps == 'check' && 'check' || 'tests' }}
       - run: .ci/runner
-      - run: .ci/run "$STEP"
+      - run: xargs .ci/run <<<"$STEPS"
         env:
-          STEP: ${{ matrix.step }}
-      - if: matrix.step == 'check'
-        run: scripts/wasm clippy --no-deps --lib --examples -- -D warnings
-      - if: matrix.step == 'tests'
+          STEPS: ${{ matrix.steps }}
+          LABKIT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+      - if: matrix.steps != 'check'
         run: target/debug/labkit book build
 
   # A new advisory is no fault of a change, so the workflows `weekly` and `release` check those.

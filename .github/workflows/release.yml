@@ -46,13 +46,47 @@ jobs:
           cache: engine
       - run: .ci/runner
       - run: scripts/wasm build --locked --lib --example grader
-      - run: tests/browser/run --engine target/engine.wasm.gz --grader target/wasm32-wasip1/web/examples/grader.wasm
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: engine
           path: target/engine.wasm.gz
           if-no-files-found: error
           retention-days: 7
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: grader
+          path: target/wasm32-wasip1/web/examples/grader.wasm
+          if-no-files-found: error
+          retention-days: 7
+
+  # Together, the shards run all tests. Those in a browser use the module that is released.
+  tests:
+    needs: engine
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+        with:
+          # The cache of `just test --thorough`.
+          cache: weekly-0
+      - run: .ci/runner
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: "{engine,grader}"
+          merge-multiple: true
+          path: ${{ runner.temp }}
+      - run: ./tests/run --all --shard "$SHARD"
+        env:
+          SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+          LABKIT_MODULE: ${{ runner.temp }}/engine.wasm.gz
+          LABKIT_GRADER: ${{ runner.temp }}/grader.wasm
 
   supported:
     needs: engine
@@ -77,8 +111,9 @@ jobs:
   publish:
     if: >-
       !cancelled() && github.ref_type == 'tag' &&
-      needs.ci.result == 'success' && needs.advisories.result == 'success' && needs.supported.result == 'success'
-    needs: [ci, advisories, supported, experimental]
+      needs.ci.result == 'success' && needs.tests.result == 'success' &&
+      needs.advisories.result == 'success' && needs.supported.result == 'success'
+    needs: [ci, tests, advisories, supported, experimental]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

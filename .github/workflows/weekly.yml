@@ -35,7 +35,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        recipe: [test --thorough, labs, bench budgets, bench browser]
+        recipe: [test --thorough, labs, check-module, bench budgets, bench browser]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
@@ -49,6 +49,8 @@ jobs:
       - run: xargs just <<<"$RECIPE"
         env:
           RECIPE: ${{ matrix.recipe }}
+          # Each week has another sample, even without a new commit.
+          LABKIT_SAMPLE: ${{ github.run_number }}
 
   kind:
     runs-on: ubuntu-24.04
