@@ -21,7 +21,7 @@ const LONG_BREAK_STEP: usize = 10;
 pub fn add_to(cases: &mut Cases) {
     let mut applications = vec![(MAIN, FOLDER.to_owned())];
     for application in CourseFiles.list(APPLICATIONS).leak().iter() {
-        applications.push((application, format!("{APPLICATIONS}/{application}")));
+        applications.push((application.as_str(), format!("{APPLICATIONS}/{application}")));
     }
     let mut cause_count: usize = 0;
     for (application, folder) in applications {
@@ -66,7 +66,7 @@ fn add_cause(cases: &mut Cases, application: &'static str, folder: &str, cause: 
     let prefix = format!("drills::{application}::{cause}");
     let own_file = [in_repository(&format!("{folder}/causes/{cause}.yaml"))];
     let all_files = [own_file.to_vec(), application_files(folder)].concat();
-    let drill = || broken(application, cause);
+    let drill = move || broken(application, cause);
     cases.thorough(format!("{prefix}::lint"), Kind::Repairs, &all_files, move || check_lint(&drill()));
     cases.thorough(format!("{prefix}::why"), Kind::Other, &own_file, move || why::check_broken(&drill()));
 

@@ -21,11 +21,7 @@ use serde_json::{Value, json};
 use crate::cases::{Cases, Kind};
 use crate::files::{from_its_file, in_repository, lab, lab_folders, lab_name};
 
-/// The quick run plays every sixteenth lab of the course.
-const QUICK_STEP: u64 = 16;
-
-/// Few runs earn points by chance, so the quick run includes one that does.
-const EARNS_POINTS: u64 = 15;
+const QUICK_PLAYS: [u64; 7] = [0, 15, 16, 32, 48, 64, FIRST_BREAK];
 
 /// Every seventh run has a break, which is longer than Events are kept. The first of them, which is always run, is in a
 /// lab that is fast to simulate.
@@ -34,18 +30,28 @@ const FIRST_BREAK: u64 = 5;
 const BREAK: Duration = Duration::from_secs(70 * 60);
 
 pub fn add_to(cases: &mut Cases) {
-    let mut folders: Vec<&str> = lab_folders().collect();
-    folders.sort_unstable();
-    let count = number_in("LABKIT_SEEDS").unwrap_or(folders.len() as u64);
-    for (play, folder) in (0..count).zip(folders.into_iter().cycle()) {
+    for play in 0..number_in("LABKIT_SEEDS").unwrap_or(lab_folders().count() as u64) {
+        let folder = folder_of(play);
         let name = format!("labs::{}::random_play-{play}", lab_name(folder));
         let test = move || check(&lab(folder), play);
-        if play.is_multiple_of(QUICK_STEP) || [FIRST_BREAK, EARNS_POINTS].contains(&play) {
+        if QUICK_PLAYS.contains(&play) {
             cases.quick(name, test);
         } else {
             cases.thorough(name, Kind::Other, &[in_repository(folder)], test);
         }
     }
+    cases.quick("random_play::a_quick_run_earns_points", a_quick_run_earns_points);
+}
+
+fn folder_of(play: u64) -> &'static str {
+    let mut folders: Vec<&str> = lab_folders().collect();
+    folders.sort_unstable();
+    folders[usize::try_from(play).unwrap() % folders.len()]
+}
+
+/// Few runs earn points by chance, and the others cannot show that grading loses some.
+fn a_quick_run_earns_points() {
+    assert!(QUICK_PLAYS.into_iter().any(|play| played(&lab(folder_of(play)), play).0.points > 0));
 }
 
 fn check(lab: &LabFolder, play: u64) {
@@ -53,7 +59,6 @@ fn check(lab: &LabFolder, play: u64) {
     let options = GradeOptions { seed: play, ..GradeOptions::default() };
     let graded = grade(lab, &from_its_file(lab, &submission), &options);
     assert_eq!(verdicts(&live), verdicts(&graded), "live and graded:\n{}", submission.to_yaml());
-    assert!(play != EARNS_POINTS || live.points > 0, "set EARNS_POINTS to a run that earns points");
 }
 
 /// Checks with points.

@@ -84,9 +84,12 @@ impl Sources {
         sources
     }
 
-    /// Returns the verbs that a file implements.
+    /// Returns the verbs that a file implements, or none if a macro hides some of them.
     fn verbs_in(&self, path: &str) -> Vec<String> {
         let Some(text) = self.files.get(path) else { return Vec::new() };
+        if text.contains("Verb for $") {
+            return Vec::new();
+        }
         let defined = self.verbs.iter().filter(|(_, name)| text.contains(&format!("Verb for {name} {{")));
         defined.map(|(verb, _)| verb.clone()).collect()
     }
