@@ -3,11 +3,10 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use labkit_objects::Id;
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-use crate::id::Id;
 
 /// With the line for the command, an answer has at most eight steps, apart from its proof and its gaps.
 pub(crate) const LINKS_MAX: usize = 7;
@@ -146,6 +145,32 @@ pub struct FieldChange {
 }
 
 pub(crate) type Chain = Vec<Link>;
+
+/// The links and origins that refer to an object.
+pub(crate) trait Linked {
+    fn link(&self, text: Text) -> Link;
+
+    /// Returns a link about a field, which `kubectl describe` may not show. `field` is a part of its path.
+    fn setting(&self, field: &'static str, text: Text) -> Link;
+
+    /// Returns the last change to a field since the creation.
+    fn update(&self, field: &str) -> Origin;
+}
+
+impl Linked for Id {
+    fn link(&self, text: Text) -> Link {
+        Link::new(self.reference(), text, self.kubectl("describe"))
+    }
+
+    fn setting(&self, field: &'static str, text: Text) -> Link {
+        let link = self.link(text).command(format!("{} -o yaml", self.kubectl("get")));
+        link.origin(Origin::Write { key: self.key.clone(), field })
+    }
+
+    fn update(&self, field: &str) -> Origin {
+        Origin::Update { key: self.key.clone(), field: field.to_owned() }
+    }
+}
 
 impl Explanation {
     /// Creates an explanation. A long chain is shortened in the middle, because its ends matter most.

@@ -10,14 +10,14 @@ use labkit_cluster::client::HttpRequest;
 use labkit_cluster::etcd::KeyWrite;
 use labkit_cluster::image::is_routine_key;
 use labkit_cluster::timeline::request_of_write;
+use labkit_objects::Object;
+use labkit_objects::kinds::Pod;
 use labkit_sim::{Record, RecordId};
 use parking_lot::Mutex;
 use serde_json::Value;
 
 use crate::answer::FieldChange;
 use crate::fields::{changed_fields, has_part, mask_values};
-use crate::kinds::Pod;
-use crate::object::Object;
 
 /// The size of the stored objects above which the oldest writes are forgotten.
 const BYTES_MAX: usize = 24 << 20;

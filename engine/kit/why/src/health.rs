@@ -8,12 +8,11 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{ContainerStateTerminated, ContainerStatus};
 use labkit_cluster::health::{Desired, STEADY_PERIOD};
+use labkit_objects::kinds::{DaemonSet, Event, Pod};
+use labkit_objects::{Condition, Object, OrEmpty, date};
 
 use crate::Inquiry;
 use crate::changes::{Author, Change};
-use crate::kinds::{DaemonSet, Event, Pod};
-use crate::object::{Condition, Object};
-use crate::optional::{OrEmpty, date};
 use crate::time::{between, lifetime};
 
 /// A failure is over when a pod has outlasted the time between its failures by at least this much.

@@ -1,8 +1,7 @@
 //! Answers `labkit why`: why an object is stuck, or why it was created, changed, restarted or deleted.
 //!
 //! - `answer`: [`Explanation`], a chain of [`Link`]s from the object to its cause.
-//! - `objects`: the objects as etcd stores them. `id`, `object`: one of any kind. `kinds`, `workload`, `gateway_api`: the
-//!   types of the known kinds. `optional`: their optional fields. `lookup`: finds the object that a user names.
+//! - `lookup`: finds the object that a user names.
 //! - `changes`: [`ChangeLog`], the writes to etcd with their authors. `fields`: what a write changed.
 //! - `health`: observes whether pods work over a period. `notes`: doubts about an object that does not fail.
 //! - `stuck`: walks down from an object that fails to what it waits for, one file for each area.
@@ -17,15 +16,9 @@
 mod answer;
 mod changes;
 mod fields;
-mod gateway_api;
 mod health;
-mod id;
-mod kinds;
 mod lookup;
 mod notes;
-mod object;
-mod objects;
-mod optional;
 mod outside;
 mod owners;
 mod past;
@@ -33,7 +26,6 @@ mod proof;
 mod stuck;
 mod time;
 mod triggers;
-mod workload;
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -42,18 +34,16 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_api::ObjectKey;
 use labkit_cluster::{Cluster, ComponentInfo};
+use labkit_objects::{Id, Object, Objects};
 use labkit_sim::RecordId;
 use labkit_text::text;
 use parking_lot::Mutex;
 
-use answer::{Chain, chain, is_failure, is_intended, is_passing};
+use answer::{Chain, Linked, chain, is_failure, is_intended, is_passing};
 pub use answer::{Explanation, FieldChange, Link, PastWrite, Proof, State};
 pub use changes::{ChangeLog, Deletion};
-use id::Id;
 pub use lookup::NotFound;
 use notes::Notes;
-use object::Object;
-use objects::Objects;
 
 /// The most gaps that an answer lists.
 const GAPS_MAX: usize = 3;

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use labkit_kinds::stored::StoredKind;
+use labkit_objects::Id;
 
-use crate::id::Id;
 use crate::{Inquiry, Question};
 
 /// Why a question names no object.

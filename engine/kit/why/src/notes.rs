@@ -1,9 +1,9 @@
 //! Observations about objects that do not fail. They decide whether an answer may say that nothing is wrong.
 
+use labkit_objects::Id;
 use labkit_text::Text;
 
 use crate::answer::Link;
-use crate::id::Id;
 
 #[derive(Debug, Default)]
 pub(crate) struct Notes {

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::ContainerStateTerminated;
 use labkit_cluster::node::{Intervention, InterventionTarget};
+use labkit_objects::{OrEmpty, date};
 use labkit_text::text;
 
 use crate::answer::{Link, Suspect, quote};
-use crate::optional::{OrEmpty, date};
 use crate::{Fault, Inquiry};
 
 /// A command in a container that contains one of these words may have ended it.

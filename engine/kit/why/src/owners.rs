@@ -6,15 +6,13 @@
 use std::time::Duration;
 
 use labkit_cluster::controllers::exclusion;
+use labkit_objects::kinds::{DaemonSet, Job, Node, Pod};
+use labkit_objects::{Id, Object, OrEmpty};
 use labkit_text::{Text, text};
 
 use crate::Inquiry;
 use crate::answer::quote;
 use crate::changes::Change;
-use crate::id::Id;
-use crate::kinds::{DaemonSet, Job, Node, Pod};
-use crate::object::Object;
-use crate::optional::OrEmpty;
 use crate::triggers::{PROMPT, Trigger};
 
 /// A controller that acts after a longer silence has waited for something else.

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use labkit_objects::kinds::{Node, Pod};
+use labkit_objects::{Id, Object, OrEmpty};
 use labkit_text::{Text, text};
 
 use crate::Inquiry;
-use crate::answer::{Chain, LINKS_MAX, Link, Origin, PastWrite, Suspect, chain, millis, quote, some_of};
+use crate::answer::{
+    Chain, LINKS_MAX, Link, Linked, Origin, PastWrite, Suspect, chain, millis, quote, some_of,
+};
 use crate::changes::{Author, Change};
 use crate::fields::has_part;
-use crate::id::Id;
-use crate::kinds::{Node, Pod};
-use crate::object::Object;
-use crate::optional::OrEmpty;
 use crate::triggers::Trigger;
 
 /// The most writes that a history lists.

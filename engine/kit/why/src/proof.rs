@@ -8,14 +8,13 @@ use http::Method;
 use labkit_api::ObjectMeta;
 use labkit_cluster::Cluster;
 use labkit_cluster::health::STEADY_PERIOD;
+use labkit_objects::kinds::Pod;
+use labkit_objects::{Id, Object};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
 use crate::answer::{Link, Proof, Suspect, is_failure};
 use crate::changes::{Author, Change, ChangeLog};
-use crate::id::Id;
-use crate::kinds::Pod;
-use crate::object::Object;
 use crate::{Circumstances, Inquiry};
 
 /// Larger clusters take too long to copy.

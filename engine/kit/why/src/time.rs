@@ -5,10 +5,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::ContainerStateTerminated;
 use labkit_api::duration::human_duration;
+use labkit_objects::{Object, date};
 
 use crate::Inquiry;
-use crate::object::Object;
-use crate::optional::date;
 
 impl Inquiry<'_> {
     pub(crate) fn now(&self) -> Duration {

@@ -5,14 +5,13 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::{Taint, Toleration};
 use labkit_api::OwnerReference;
 use labkit_cluster::client::taints::tolerates;
+use labkit_objects::kinds::{Node, Pod};
+use labkit_objects::{Id, OrEmpty};
 use labkit_text::{Text, text};
 
 use crate::Inquiry;
 use crate::answer::Chain;
 use crate::changes::Change;
-use crate::id::Id;
-use crate::kinds::{Node, Pod};
-use crate::optional::OrEmpty;
 
 /// A component that waits for nothing reacts within this time.
 pub(crate) const PROMPT: Duration = Duration::from_secs(2);

@@ -2,13 +2,13 @@
 
 use labkit_cluster::controllers::{RequestError, request_error};
 use labkit_cluster::health::STEADY_PERIOD;
+use labkit_objects::Object;
+use labkit_objects::kinds::{Autoscaler, Pod};
 use labkit_text::text;
 
 use super::bad_condition;
 use crate::Inquiry;
-use crate::answer::{Chain, Link};
-use crate::kinds::{Autoscaler, Pod};
-use crate::object::Object;
+use crate::answer::{Chain, Link, Linked};
 
 const METRICS_API: &str = "v1beta1.metrics.k8s.io";
 

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use labkit_cluster::health::STEADY_PERIOD;
+use labkit_objects::kinds::{Budget, Node, Pod};
 use labkit_text::text;
 
 use crate::Inquiry;
-use crate::answer::{Chain, chain};
-use crate::kinds::{Budget, Node, Pod};
+use crate::answer::{Chain, Linked, chain};
 
 /// How long a refused eviction counts while the node of the pod is cordoned.
 const DRAIN_MAX: Duration = Duration::from_mins(30);

@@ -7,16 +7,15 @@ use labkit_cluster::network::route::End;
 use labkit_cluster::network::{ConnectError, Message, Protocol, Reply};
 use labkit_cluster::node::PodContainer;
 use labkit_cluster::{Call, CallEnd, PreviewHost, Probe, Unreachable};
+use labkit_objects::kinds::{Pod, Service};
+use labkit_objects::{Object, OrEmpty};
 use labkit_text::text;
 
 use super::container::{containers_of, describe_refusal};
 use super::policies::denial;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, either_at_fault, quote, some_of};
+use crate::answer::{Chain, Link, Linked, chain, either_at_fault, quote, some_of};
 use crate::health::working_since;
-use crate::kinds::{Pod, Service};
-use crate::object::Object;
-use crate::optional::OrEmpty;
 
 /// How far back the calls of a pod that is ready count. A client that retries waits up to this long.
 const RECENT: Duration = Duration::from_mins(5);

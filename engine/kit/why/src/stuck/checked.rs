@@ -1,17 +1,16 @@
 //! The first sentence about an object that does not fail: what labkit has checked, or why it cannot confirm that it works.
 
 use labkit_cluster::health::STEADY_PERIOD;
+use labkit_objects::gateway_api::{Gateway, HttpRoute};
+use labkit_objects::kinds::{CronJob, PersistentVolume, Pod, Service};
+use labkit_objects::{Object, OrEmpty};
 use labkit_text::{Text, text};
 
 use super::calls::Answer;
 use super::container::describe_refusal;
 use crate::Inquiry;
-use crate::answer::{Link, quote};
-use crate::gateway_api::{Gateway, HttpRoute};
+use crate::answer::{Link, Linked, quote};
 use crate::health::{Health, working_since};
-use crate::kinds::{CronJob, PersistentVolume, Pod, Service};
-use crate::object::Object;
-use crate::optional::OrEmpty;
 
 /// The most results of tried requests, and the most doubts, that an answer lists.
 const NOTES_MAX: usize = 3;

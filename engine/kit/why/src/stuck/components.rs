@@ -7,13 +7,13 @@ use labkit_cluster::node::reasons::{SetupObstacle, StartObstacle};
 use labkit_cluster::node::{Machine, Plugin};
 use labkit_cluster::shell::FileError;
 use labkit_cluster::{ComponentInfo, Target};
+use labkit_objects::kinds::Lease;
 use labkit_sim::ComponentState;
 use labkit_text::{Text, text};
 
 use super::logs::{error_line, last_error};
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
-use crate::kinds::Lease;
 
 /// Kubelets renew their leases every 10 seconds, and leaders every 2.
 const HEARTBEAT_LATE: Duration = Duration::from_secs(12);

@@ -5,13 +5,13 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{self, ContainerStateTerminated, ContainerStatus, VolumeMount};
 use labkit_cluster::node::reasons::{ContainerRun, PodReasons};
+use labkit_objects::OrEmpty;
+use labkit_objects::kinds::Pod;
 use labkit_text::{Text, text};
 
 use crate::Inquiry;
 use crate::answer::{quote, some_of};
 use crate::health::{last_end, running_since};
-use crate::kinds::Pod;
-use crate::optional::OrEmpty;
 
 #[derive(Clone, Copy)]
 pub(super) struct Container<'a> {

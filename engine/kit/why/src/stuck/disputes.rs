@@ -4,13 +4,13 @@
 use std::collections::BTreeMap;
 
 use labkit_cluster::health::STEADY_PERIOD;
+use labkit_objects::Object;
 use labkit_text::text;
 
 use crate::Inquiry;
-use crate::answer::{Chain, quote};
+use crate::answer::{Chain, Linked, quote};
 use crate::changes::{Author, Change};
 use crate::health::outlasting;
-use crate::object::Object;
 
 /// The most writes to an object that are compared.
 const WRITES_MAX: usize = 100;

@@ -3,15 +3,15 @@
 use k8s_openapi::api::core::v1::ContainerStateTerminated;
 use labkit_api::Quantity;
 use labkit_cluster::node::reasons::{ContainerRun, StopReason};
+use labkit_objects::OrEmpty;
+use labkit_objects::kinds::{LimitRange, Pod};
 use labkit_text::text;
 
 use super::container::{Container, Role, containers_of, limit_of};
 use super::pods::unit_of_bytes;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, quote, quote_end};
+use crate::answer::{Chain, Link, Linked, chain, quote, quote_end};
 use crate::health::has_vanished;
-use crate::kinds::{LimitRange, Pod};
-use crate::optional::OrEmpty;
 use crate::outside::container_id;
 
 impl Inquiry<'_> {

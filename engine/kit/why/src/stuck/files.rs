@@ -3,15 +3,14 @@
 use k8s_openapi::api::core::v1::VolumeMount;
 use labkit_cluster::node::reasons::{ContainerRun, HiddenFile};
 use labkit_cluster::shell::{FileAccess, FileError, is_within};
+use labkit_objects::kinds::{Pod, ServiceAccount};
+use labkit_objects::{Object, OrEmpty};
 use labkit_text::{Text, text};
 
 use super::calls::Answer;
 use super::container::{Container, containers_of};
 use crate::Inquiry;
-use crate::answer::{Chain, Link, quote, some_of};
-use crate::kinds::{Pod, ServiceAccount};
-use crate::object::Object;
-use crate::optional::OrEmpty;
+use crate::answer::{Chain, Link, Linked, quote, some_of};
 
 /// The bits of a mode that let the owner, the group or others execute a file.
 const EXECUTE_BITS: i32 = 0o111;

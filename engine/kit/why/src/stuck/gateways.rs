@@ -1,18 +1,18 @@
 //! The Gateway API: an HTTPRoute, its Gateway with the class and the proxy, and the route's backends.
 
 use labkit_cluster::network::gateway::{CONTROLLER, NAME, parent_key, proxy_name};
+use labkit_objects::Condition;
+use labkit_objects::gateway_api::{
+    BackendReference, Gateway, GatewayClass, HttpRoute, ListenerStatus, ParentReference,
+};
+use labkit_objects::kinds::{Deployment, Service};
 use labkit_text::text;
 use serde_json::json;
 
 use super::calls::no_such_port;
 use super::condition_link;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, either_at_fault, quote};
-use crate::gateway_api::{
-    BackendReference, Gateway, GatewayClass, HttpRoute, ListenerStatus, ParentReference,
-};
-use crate::kinds::{Deployment, Service};
-use crate::object::Condition;
+use crate::answer::{Chain, Link, Linked, chain, either_at_fault, quote};
 
 impl Inquiry<'_> {
     /// Examines the controller of a GatewayClass, and whether it has accepted the class.

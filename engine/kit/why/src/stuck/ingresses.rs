@@ -3,15 +3,15 @@
 use k8s_openapi::api::core::v1::ServicePort;
 use k8s_openapi::api::networking::v1::IngressBackend;
 use labkit_cluster::network::ingress::{NAME, NAMESPACE, rewrites};
+use labkit_objects::OrEmpty;
+use labkit_objects::kinds::{Ingress, Service};
 use labkit_text::text;
 
 use super::calls::{Answer, no_such_port};
 use super::policies::denial;
 use super::services::target_port;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, either_at_fault};
-use crate::kinds::{Ingress, Service};
-use crate::optional::OrEmpty;
+use crate::answer::{Chain, Link, Linked, chain, either_at_fault};
 
 impl Inquiry<'_> {
     /// Examines an Ingress in the order in which a request depends on its parts.

@@ -2,17 +2,16 @@
 
 use labkit_api::duration::human_duration;
 use labkit_cluster::controllers::next_run;
+use labkit_objects::kinds::{CronJob, Event, Job, Pod};
+use labkit_objects::{Condition, OrEmpty, date};
 use labkit_text::{Text, text};
 
 use super::container::containers_of;
 use super::starts::quote_event;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, is_failure, quote};
+use crate::answer::{Chain, Link, Linked, chain, is_failure, quote};
 use crate::changes::Author;
 use crate::health::{MARGIN, last_end};
-use crate::kinds::{CronJob, Event, Job, Pod};
-use crate::object::Condition;
-use crate::optional::{OrEmpty, date};
 use crate::time::between;
 
 /// The controller looks at a CronJob about this many seconds after it is due, at the latest.

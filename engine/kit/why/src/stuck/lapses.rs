@@ -1,15 +1,14 @@
 //! Pods that work at this moment, but not all the time, and owners that keep losing their pods.
 
+use labkit_objects::kinds::Pod;
+use labkit_objects::{Object, OrEmpty};
 use labkit_text::{Text, text};
 
 use super::container::containers_of;
 use super::starts::quote_event;
 use crate::Inquiry;
-use crate::answer::{Chain, chain, quote};
+use crate::answer::{Chain, Linked, chain, quote};
 use crate::health::{Health, Lapse, restart_since, working_since};
-use crate::kinds::Pod;
-use crate::object::Object;
-use crate::optional::OrEmpty;
 
 impl Inquiry<'_> {
     /// Explains a pod that is ready, but keeps failing.

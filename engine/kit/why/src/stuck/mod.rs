@@ -39,14 +39,12 @@ mod workloads;
 use std::ops::Deref;
 
 use futures::future::BoxFuture;
+use labkit_objects::kinds::ApiService;
+use labkit_objects::{Condition, Id, Object, OrEmpty};
 use labkit_text::text;
 
 use crate::Inquiry;
-use crate::answer::{Chain, Link, Origin, is_failure, quote, some_of};
-use crate::id::Id;
-use crate::kinds::ApiService;
-use crate::object::{Condition, Object};
-use crate::optional::OrEmpty;
+use crate::answer::{Chain, Link, Linked, Origin, is_failure, quote, some_of};
 
 /// Replicas are alike, so a few stand for all.
 const EXAMINED_MAX: usize = 20;

@@ -3,14 +3,13 @@
 use labkit_cluster::network::dns::ResponseCode;
 use labkit_cluster::shell::is_on_internet;
 use labkit_cluster::{Call, CallEnd};
+use labkit_objects::kinds::{Pod, Service, StatefulSet};
+use labkit_objects::{Id, OrEmpty};
 use labkit_text::text;
 
 use super::calls::has_failed;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, either_at_fault, quote};
-use crate::id::Id;
-use crate::kinds::{Pod, Service, StatefulSet};
-use crate::optional::OrEmpty;
+use crate::answer::{Chain, Link, Linked, chain, either_at_fault, quote};
 
 const HTTPS_PORT: u16 = 443;
 

@@ -1,6 +1,7 @@
 //! Nodes, and their kubelets.
 
 use labkit_cluster::Target;
+use labkit_objects::kinds::{Node, Pod};
 use labkit_sim::ComponentState;
 use labkit_text::text;
 
@@ -8,8 +9,7 @@ use super::components::REPEATED;
 use super::condition_link;
 use super::logs::last_error;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, Origin, chain, quote};
-use crate::kinds::{Node, Pod};
+use crate::answer::{Chain, Link, Linked, Origin, chain, quote};
 
 impl Inquiry<'_> {
     /// Answers a question about a node. One that is cordoned may be in the middle of a drain.

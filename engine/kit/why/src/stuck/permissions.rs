@@ -4,17 +4,15 @@ use std::time::Duration;
 
 use k8s_openapi::api::rbac::v1::Subject;
 use labkit_cluster::{AccessRequest, Authorizer, Call, CallEnd};
+use labkit_objects::kinds::Pod;
+use labkit_objects::{Id, Object, OrEmpty, date};
 use labkit_text::{Text, text};
 
 use super::container::{Role, containers_of};
 use super::programs::failing_program;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
+use crate::answer::{Chain, Link, Linked, Origin, chain, quote, some_of};
 use crate::health::Health;
-use crate::id::Id;
-use crate::kinds::Pod;
-use crate::object::Object;
-use crate::optional::{OrEmpty, date};
 
 const API_SERVER_PORT: u16 = 6443;
 const BINDING_KINDS: [&str; 2] = ["RoleBinding", "ClusterRoleBinding"];

@@ -3,17 +3,16 @@
 use std::time::Duration;
 
 use labkit_api::Quantity;
+use labkit_objects::kinds::Pod;
+use labkit_objects::{Condition, OrEmpty, date};
 use labkit_text::{Text, text};
 
 use super::condition_link;
 use super::container::{Container, Role, containers_of, limit_of};
 use super::probes::time_to_start;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, is_passing, quote};
+use crate::answer::{Chain, Link, Linked, chain, is_passing, quote};
 use crate::health::{Health, MARGIN, has_exceeded_its_limit};
-use crate::kinds::Pod;
-use crate::object::Condition;
-use crate::optional::{OrEmpty, date};
 
 /// A kubelet that meets no obstacle takes less than this for each step of a pod's start.
 const START_STEP: Duration = Duration::from_secs(3);

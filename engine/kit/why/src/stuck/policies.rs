@@ -5,12 +5,12 @@ use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use labkit_cluster::Call;
 use labkit_cluster::client::selectors;
 use labkit_cluster::network::policy::{Direction, PolicyStep};
+use labkit_objects::OrEmpty;
+use labkit_objects::kinds::{NetworkPolicy, Pod, Service};
 use labkit_text::text;
 
 use crate::Inquiry;
-use crate::answer::{Chain, Link, either_at_fault, some_of};
-use crate::kinds::{NetworkPolicy, Pod, Service};
-use crate::optional::OrEmpty;
+use crate::answer::{Chain, Link, Linked, either_at_fault, some_of};
 
 /// Returns the step of a call's route at which a network policy has dropped it.
 pub(super) fn denial(call: &Call) -> Option<&PolicyStep> {

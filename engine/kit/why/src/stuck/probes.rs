@@ -10,7 +10,7 @@ use labkit_text::{Text, text};
 use super::calls::Answer;
 use super::container::{Container, describe_refusal, listens_on};
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, quote};
+use crate::answer::{Chain, Link, Linked, chain, quote};
 use crate::health::MARGIN;
 use crate::time::lifetime;
 

@@ -4,12 +4,12 @@
 use labkit_cluster::Call;
 use labkit_cluster::node::{StartError, WriteRefusal};
 use labkit_cluster::shell::FileError;
+use labkit_objects::kinds::Pod;
 use labkit_text::{Text, text};
 
 use super::container::{Container, containers_of};
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, some_of};
-use crate::kinds::Pod;
+use crate::answer::{Chain, Link, Linked, chain, some_of};
 
 impl Inquiry<'_> {
     /// Looks for the reason why a program fails. The result begins with `symptom`. `calls` are those that the program

@@ -4,14 +4,12 @@ use k8s_openapi::api::admissionregistration::v1::WebhookClientConfig;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use labkit_api::Quantity;
 use labkit_cluster::{Refusal, RefusedCreation};
+use labkit_objects::kinds::{LimitRange, Service};
+use labkit_objects::{Id, Object, OrEmpty, amount_in};
 use labkit_text::text;
 
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, quote};
-use crate::id::Id;
-use crate::kinds::{LimitRange, Service};
-use crate::object::Object;
-use crate::optional::{OrEmpty, amount_in};
+use crate::answer::{Chain, Link, Linked, chain, quote};
 
 const WEBHOOK_KINDS: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
 

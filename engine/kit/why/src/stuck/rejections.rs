@@ -3,13 +3,13 @@
 use labkit_api::Quantity;
 use labkit_cluster::client::selectors;
 use labkit_cluster::scheduler::{Reason, Shortage};
+use labkit_objects::kinds::{Node, Pod};
+use labkit_objects::{OrEmpty, amount_in};
 use labkit_text::{Text, text};
 
 use super::scheduling::Rejected;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, quote, some_of};
-use crate::kinds::{Node, Pod};
-use crate::optional::{OrEmpty, amount_in};
+use crate::answer::{Chain, Link, Linked, chain, quote, some_of};
 
 const UNINITIALIZED: &str = "node.cloudprovider.kubernetes.io/uninitialized";
 /// From this number of CPUs on, a request more likely lacks its suffix.

@@ -7,19 +7,17 @@ use k8s_openapi::api::core::v1::Taint;
 use labkit_api::ObjectKey;
 use labkit_cluster::client::volume_matching::claim_key;
 use labkit_cluster::network::ingress::uses_regex;
+use labkit_objects::kinds::{
+    Autoscaler, Ingress, NetworkPolicy, Node, PersistentVolume, Pod, ResourceQuota, Service, StatefulSet,
+};
+use labkit_objects::{Object, OrEmpty, as_selector};
 use labkit_text::text;
 
 use super::container::{containers_of, listens_on};
 use super::names::not_headless;
 use super::scheduling::CONTROL_PLANE;
 use crate::Inquiry;
-use crate::answer::{Link, some_of};
-use crate::kinds::{
-    Autoscaler, Ingress, NetworkPolicy, Node, PersistentVolume, Pod, ResourceQuota, Service, StatefulSet,
-};
-use crate::object::Object;
-use crate::objects::as_selector;
-use crate::optional::OrEmpty;
+use crate::answer::{Link, Linked, some_of};
 
 impl Inquiry<'_> {
     /// Notes the surprising settings of an object, for an answer that finds no failure.

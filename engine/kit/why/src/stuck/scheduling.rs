@@ -8,16 +8,14 @@ use labkit_api::selector::LabelSelector;
 use labkit_cluster::client::node_affinity::selects;
 use labkit_cluster::client::volume_matching::is_usable_on;
 use labkit_cluster::scheduler::{Decision, Reason};
+use labkit_objects::kinds::{Event, Node, Pod, RuntimeClass};
+use labkit_objects::{Object, OrEmpty, as_selector};
 use labkit_text::{Text, text};
 
 use super::nodes::cordon;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
+use crate::answer::{Chain, Link, Linked, Origin, chain, quote, some_of};
 use crate::health::MARGIN;
-use crate::kinds::{Event, Node, Pod, RuntimeClass};
-use crate::object::Object;
-use crate::objects::as_selector;
-use crate::optional::OrEmpty;
 
 pub(super) const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 /// A scheduler that runs acts on a new pod within this time.

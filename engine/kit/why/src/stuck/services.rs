@@ -9,17 +9,15 @@ use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use labkit_api::duration::human_duration;
 use labkit_cluster::network::ConnectError;
 use labkit_cluster::{Call, Probe, Unreachable};
+use labkit_objects::kinds::{EndpointSlice, Pod, Service};
+use labkit_objects::{Object, OrEmpty, as_selector};
 use labkit_text::text;
 
 use super::calls::{Answer, has_failed};
 use super::container::{containers_of, describe_refusal};
 use super::policies::denial;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, is_failure, some_of};
-use crate::kinds::{EndpointSlice, Pod, Service};
-use crate::object::Object;
-use crate::objects::as_selector;
-use crate::optional::OrEmpty;
+use crate::answer::{Chain, Link, Linked, chain, is_failure, some_of};
 
 /// The most pods that labkit sends a request to, or from.
 const TRIED_MAX: usize = 12;

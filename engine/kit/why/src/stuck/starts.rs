@@ -3,14 +3,13 @@
 use labkit_api::duration::human_duration;
 use labkit_cluster::node::PullFailure;
 use labkit_cluster::node::reasons::{ConfigError, MountError, SetupObstacle, SourceKind, StartObstacle};
+use labkit_objects::kinds::{Event, Pod};
+use labkit_objects::{Id, OrEmpty};
 use labkit_text::{Text, text};
 
 use super::container::Container;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
-use crate::id::Id;
-use crate::kinds::{Event, Pod};
-use crate::optional::OrEmpty;
+use crate::answer::{Chain, Link, Linked, Origin, chain, quote, some_of};
 
 impl Inquiry<'_> {
     /// Explains why the kubelet has not prepared the volumes and the network of a pod.

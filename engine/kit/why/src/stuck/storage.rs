@@ -4,15 +4,13 @@ use std::time::Duration;
 
 use labkit_cluster::client::volume_matching::{self as matching, Mismatch};
 use labkit_cluster::node::reasons::SetupObstacle;
+use labkit_objects::kinds::{Claim, Node, PersistentVolume, Pod, StatefulSet, StorageClass};
+use labkit_objects::{Id, Object, OrEmpty};
 use labkit_text::text;
 
 use super::starts::quote_event;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, either_at_fault, quote, some_of};
-use crate::id::Id;
-use crate::kinds::{Claim, Node, PersistentVolume, Pod, StatefulSet, StorageClass};
-use crate::object::Object;
-use crate::optional::OrEmpty;
+use crate::answer::{Chain, Link, Linked, chain, either_at_fault, quote, some_of};
 
 /// The controller looks at all claims at this interval.
 const BINDING_TIME: Duration = Duration::from_secs(15);

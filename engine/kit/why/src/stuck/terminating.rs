@@ -1,14 +1,14 @@
 //! Objects whose deletion does not end.
 
 use jiff::Timestamp;
+use labkit_objects::Object;
+use labkit_objects::kinds::Pod;
 use labkit_text::{Text, text};
 
 use super::condition_link;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, Origin, chain, some_of};
+use crate::answer::{Chain, Link, Linked, Origin, chain, some_of};
 use crate::health::MARGIN;
-use crate::kinds::Pod;
-use crate::object::Object;
 
 impl Inquiry<'_> {
     /// Explains an object that has a deletion timestamp, but still exists.

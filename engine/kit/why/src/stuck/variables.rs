@@ -1,15 +1,13 @@
 //! The variables of a container, and the objects that they come from.
 
 use k8s_openapi::api::core::v1::{EnvVar, EnvVarSource};
+use labkit_objects::kinds::Pod;
+use labkit_objects::{Id, Object, OrEmpty};
 use labkit_text::text;
 
 use super::container::{Container, containers_of};
 use crate::Inquiry;
-use crate::answer::{Link, quote, some_of};
-use crate::id::Id;
-use crate::kinds::Pod;
-use crate::object::Object;
-use crate::optional::OrEmpty;
+use crate::answer::{Link, Linked, quote, some_of};
 
 struct Variable<'a> {
     name: String,

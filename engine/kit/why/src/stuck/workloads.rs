@@ -4,17 +4,14 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::PodTemplateSpec;
 use labkit_cluster::controllers::{Exclusion, exclusion, max_unavailable};
+use labkit_objects::kinds::{DaemonSet, Deployment, Node, Pod, ReplicaSet, StatefulSet};
+use labkit_objects::{Id, Object, OrEmpty, as_selector};
 use labkit_text::text;
 
 use super::refusals::controller_of_kind;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, Version, chain, is_failure, some_of};
+use crate::answer::{Chain, Link, Linked, Version, chain, is_failure, some_of};
 use crate::health::working_since;
-use crate::id::Id;
-use crate::kinds::{DaemonSet, Deployment, Node, Pod, ReplicaSet, StatefulSet};
-use crate::object::Object;
-use crate::objects::as_selector;
-use crate::optional::OrEmpty;
 
 /// A controller that waits for nothing takes its next step within this time.
 const NEXT_STEP: Duration = Duration::from_secs(5);

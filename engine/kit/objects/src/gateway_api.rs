@@ -7,7 +7,7 @@ use crate::kinds::with_serde;
 use crate::object::{Condition, Kind, Object, Typed};
 
 #[derive(Deserialize)]
-pub(crate) struct Resource<Spec, Status> {
+pub struct Resource<Spec, Status> {
     pub spec: Spec,
     #[serde(default)]
     pub status: Status,
@@ -16,7 +16,7 @@ pub(crate) struct Resource<Spec, Status> {
 /// Declares a kind of the Gateway API, by its name and the types of its spec and its status.
 macro_rules! kind {
     ($name:ident, $kind:literal, $spec:ty, $status:ty) => {
-        pub(crate) type $name = Typed<Resource<$spec, $status>>;
+        pub type $name = Typed<Resource<$spec, $status>>;
 
         impl Kind for $name {
             const GROUP: &'static str = GROUP;
@@ -35,29 +35,29 @@ kind!(HttpRoute, "HTTPRoute", RouteSpec, RouteStatus);
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct GatewayClassSpec {
+pub struct GatewayClassSpec {
     pub controller_name: String,
 }
 
 /// It has only conditions, which every [`Object`] has.
 #[derive(Default, Deserialize)]
-pub(crate) struct GatewayClassStatus {}
+pub struct GatewayClassStatus {}
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct GatewaySpec {
+pub struct GatewaySpec {
     pub gateway_class_name: String,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(crate) struct GatewayStatus {
+pub struct GatewayStatus {
     pub listeners: Vec<ListenerStatus>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub(crate) struct ListenerStatus {
+pub struct ListenerStatus {
     pub name: String,
     pub attached_routes: i32,
     pub conditions: Vec<Condition>,
@@ -65,14 +65,14 @@ pub(crate) struct ListenerStatus {
 
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub(crate) struct RouteSpec {
+pub struct RouteSpec {
     pub parent_refs: Vec<ParentReference>,
     pub rules: Vec<RouteRule>,
 }
 
 #[derive(Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub(crate) struct ParentReference {
+pub struct ParentReference {
     pub group: Option<String>,
     pub kind: Option<String>,
     pub namespace: Option<String>,
@@ -83,13 +83,13 @@ pub(crate) struct ParentReference {
 
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub(crate) struct RouteRule {
+pub struct RouteRule {
     pub backend_refs: Vec<BackendReference>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(crate) struct BackendReference {
+pub struct BackendReference {
     pub kind: String,
     pub namespace: Option<String>,
     pub name: String,
@@ -99,13 +99,13 @@ pub(crate) struct BackendReference {
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(crate) struct RouteStatus {
+pub struct RouteStatus {
     pub parents: Vec<ParentStatus>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub(crate) struct ParentStatus {
+pub struct ParentStatus {
     pub parent_ref: ParentReference,
     pub conditions: Vec<Condition>,
 }

@@ -9,7 +9,7 @@ use crate::kinds::{CronJob, DaemonSet, Deployment, Job, ReplicaSet, ReplicationC
 use crate::object::Object;
 
 #[derive(Default)]
-pub(crate) struct Workload<'a> {
+pub struct Workload<'a> {
     pub template: Option<&'a PodTemplateSpec>,
     pub selector: Option<&'a LabelSelector>,
     pub replicas: Option<i32>,

@@ -36,7 +36,7 @@ pub(crate) fn with_serde<R: DeserializeOwned>(json: &[u8]) -> Option<R> {
 /// Declares each kind, with methods that return a part such as `spec`, which is empty if the object lacks it.
 macro_rules! kinds {
     ($parse:ident: $($name:ident = $resource:ty { $($part:ident: $type:ty),* })*) => {$(
-        pub(crate) type $name = Typed<$resource>;
+        pub type $name = Typed<$resource>;
 
         impl Kind for $name {
             const GROUP: &'static str = <$resource>::GROUP;

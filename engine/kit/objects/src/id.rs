@@ -1,16 +1,13 @@
-//! The name of an object, and the commands and links that refer to it.
+//! The name of an object, and the commands that refer to it.
 
 use std::fmt;
 
 use labkit_api::ObjectKey;
 use labkit_kinds::stored::StoredKind;
-use labkit_text::Text;
-
-use crate::answer::{Link, Origin};
 
 /// Names an object, which need not exist.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Id {
+pub struct Id {
     pub kind: String,
     /// Empty if the kind has no namespaces.
     pub namespace: String,
@@ -41,11 +38,6 @@ impl Id {
         ObjectKey::new(&self.namespace, &self.name)
     }
 
-    /// Returns the last change to a field since the creation.
-    pub fn update(&self, field: &str) -> Origin {
-        Origin::Update { key: self.key.clone(), field: field.to_owned() }
-    }
-
     /// Returns a command such as `kubectl describe pod web -n shop`.
     pub fn kubectl(&self, verb: &str) -> String {
         let is_plain = self.name.chars().all(|c| c.is_ascii_alphanumeric() || ".-:_".contains(c));
@@ -60,16 +52,6 @@ impl Id {
         } else {
             format!(" -n {}", self.namespace)
         }
-    }
-
-    pub fn link(&self, text: Text) -> Link {
-        Link::new(self.reference(), text, self.kubectl("describe"))
-    }
-
-    /// Returns a link about a field, which `kubectl describe` may not show. `field` is a part of its path.
-    pub fn setting(&self, field: &'static str, text: Text) -> Link {
-        let link = self.link(text).command(format!("{} -o yaml", self.kubectl("get")));
-        link.origin(Origin::Write { key: self.key.clone(), field })
     }
 }
 

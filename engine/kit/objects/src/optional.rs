@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-pub(crate) trait OrEmpty {
+pub trait OrEmpty {
     type Value: ?Sized;
 
     fn or_empty(&self) -> &Self::Value;
@@ -46,11 +46,11 @@ impl OrEmpty for Option<BTreeMap<String, Quantity>> {
     }
 }
 
-pub(crate) fn date(time: Option<&Time>) -> Option<Timestamp> {
+pub fn date(time: Option<&Time>) -> Option<Timestamp> {
     time.map(|time| time.0)
 }
 
 /// Parses the amount of a resource in a list of requests, limits or capacities.
-pub(crate) fn amount_in(list: &BTreeMap<String, Quantity>, resource: &str) -> Option<labkit_api::Quantity> {
+pub fn amount_in(list: &BTreeMap<String, Quantity>, resource: &str) -> Option<labkit_api::Quantity> {
     labkit_api::Quantity::parse(&list.get(resource)?.0).ok()
 }

@@ -15,7 +15,7 @@ use crate::object::{Kind, Object};
 const OWNER_CHAIN_MAX: usize = 4;
 
 #[derive(Debug)]
-pub(crate) struct Objects {
+pub struct Objects {
     pub kinds: Vec<StoredKind>,
     entries: BTreeMap<String, Entry>,
 }
@@ -28,7 +28,7 @@ struct Entry {
 }
 
 /// Formats labels as a selector: `app=web,tier=front`.
-pub(crate) fn as_selector(labels: &BTreeMap<String, String>) -> String {
+pub fn as_selector(labels: &BTreeMap<String, String>) -> String {
     let pairs: Vec<String> = labels.iter().map(|(key, value)| format!("{key}={value}")).collect();
     pairs.join(",")
 }

@@ -18,7 +18,7 @@ use crate::id::Id;
 
 /// An object as etcd stores it. An encrypted one has only its id.
 #[derive(Debug)]
-pub(crate) struct Object {
+pub struct Object {
     pub id: Id,
     pub api_version: String,
     pub metadata: ObjectMeta,
@@ -32,7 +32,7 @@ pub(crate) struct Object {
 /// The fields that the conditions of all kinds share.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub(crate) struct Condition {
+pub struct Condition {
     #[serde(rename = "type")]
     pub name: String,
     pub status: String,
@@ -42,13 +42,13 @@ pub(crate) struct Condition {
 }
 
 /// An object together with its value in the type of its kind.
-pub(crate) struct Typed<R> {
+pub struct Typed<R> {
     object: Object,
     pub resource: R,
 }
 
 /// A [`Typed`] object.
-pub(crate) trait Kind: Deref<Target = Object> + Sized + Send + Sync + 'static {
+pub trait Kind: Deref<Target = Object> + Sized + Send + Sync + 'static {
     const GROUP: &'static str;
     const NAME: &'static str;
 
