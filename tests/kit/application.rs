@@ -1,7 +1,10 @@
 //! Tests the graph of an application as a function of its objects and calls.
 
+use std::sync::Arc;
+
 use jiff::Timestamp;
 use labkit_api::ObjectKey;
+use labkit_objects::{Object, Objects};
 use labkit_reports::application::{ApplicationGraph, Breakage, Callee, PodCall};
 use serde_json::{Value, json};
 
@@ -12,6 +15,12 @@ const CREATED: i64 = 10;
 fn object(reference: &str, fields: &str) -> Value {
     let (kind, name) = reference.split_once('/').unwrap();
     let mut object: Value = serde_yaml::from_str(&format!("{{kind: {kind}, {fields}}}")).unwrap();
+    object["apiVersion"] = json!(match kind {
+        "Deployment" | "ReplicaSet" => "apps/v1",
+        "Job" => "batch/v1",
+        "Ingress" => "networking.k8s.io/v1",
+        _ => "v1",
+    });
     let created = Timestamp::from_second(CREATED).unwrap().to_string();
     object["metadata"] = json!({"namespace": "shop", "name": name, "uid": reference, "creationTimestamp": created, "labels": {"app": name}});
     object
@@ -39,7 +48,8 @@ fn service() -> Value {
 }
 
 fn graph(objects: &[Value], calls: &[PodCall]) -> ApplicationGraph {
-    ApplicationGraph::new(&Vec::from_iter(objects), calls)
+    let objects = objects.iter().map(|object| Arc::new(Object::of_json(object.clone())));
+    ApplicationGraph::new(&Objects::of(objects), calls)
 }
 
 fn relations(graph: &ApplicationGraph) -> Vec<String> {
@@ -71,6 +81,12 @@ fn a_pod_is_drawn_in_the_last_workload_among_its_owners() {
     let summaries = Vec::from_iter(cards.iter().map(|card| (card.kind.as_str(), card.summary.as_str())));
     assert_eq!(summaries, [("Deployment", "1/2"), ("Pod", ""), ("Service", "80→8080"), ("Website", "")]);
     assert_eq!(cards[0].pods[0].owner.as_deref(), Some("ReplicaSet site-1"));
+}
+
+#[test]
+fn a_gated_pod_has_the_status_that_kubectl_prints() {
+    let status = "status: {phase: Pending, conditions: [{type: PodScheduled, reason: SchedulingGated}]}";
+    assert_eq!(graph(&[object("Pod/web", status)], &[]).cards[0].pods[0].status, "SchedulingGated");
 }
 
 #[test]
@@ -131,7 +147,7 @@ fn a_reference_needs_its_object_and_key_unless_it_is_optional() {
         ("volumes: [{configMap: {name: extra, optional: true}}]", None),
         ("volumes: [{projected: {sources: [{configMap: {name: kube-root-ca.crt}}]}}]", None),
     ] {
-        let graph = graph(&[pod("web", spec), object("Secret/pin", "data: {code: MTIzNA}")], &[]);
+        let graph = graph(&[pod("web", spec), object("Secret/pin", "data: {code: MTIzNA==}")], &[]);
         assert_eq!(relations(&graph), Vec::from_iter(expected.map(|used| format!("Pod/web Uses {used}"))));
         assert!(!json!(graph).to_string().contains("MTIzNA"));
     }
@@ -174,7 +190,7 @@ fn a_large_graph_keeps_its_links_and_its_failing_pods() {
     let mut objects = Vec::from_iter((0..310).map(|index| object(&format!("ConfigMap/c{index}"), "")));
     objects.extend((0..40).map(|index| owned(pod(&format!("p{index}"), ""), "Job/work")));
     let status = "status: {containerStatuses: [{state: {waiting: {reason: PodInitializing}}}], \
-                  initContainerStatuses: [{state: {terminated: {reason: Error}}}]}";
+                  initContainerStatuses: [{state: {terminated: {reason: Error, exitCode: 1}}}]}";
     objects.extend([owned(object("Pod/web", status), "Job/work"), object("Job/work", ""), service()]);
     let graph = graph(&objects, &[]);
     assert_eq!((graph.cards.len(), graph.omitted), (300, 12));

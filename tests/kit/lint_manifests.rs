@@ -64,7 +64,7 @@ fn a_free_field_is_one_fact_whatever_it_contains() {
     let free =
         ["deployment/web  may lack readinessProbe, resources", "                may differ in replicas (2)"];
     let result = check_free("", RUNS, WEB, &free);
-    assert_eq!(result.free[1].path, ".spec.template.spec.containers[main].readinessProbe");
+    assert_eq!(result.free[1].path, ".spec.template.spec.containers[name=main].readinessProbe");
     assert_eq!(result.survivors, [], "free values are no findings");
 }
 
@@ -124,7 +124,7 @@ fn a_mount_may_lack_its_source() {
     let pod = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {volumes: [{name: v, configMap: {name: site}}], \
                containers: [{name: web, image: nginx, volumeMounts: [{name: v, mountPath: /site}]}]}}";
     let mounts = "{id: c, points: 1, has: {of: pod/web, fields: {spec: {containers: [{image: nginx, volumeMounts: [{mountPath: /site}]}]}}}}";
-    let free = ["pod/web  may lack volumes[v].configMap", "         may have pods that never run"];
+    let free = ["pod/web  may lack volumes[name=v].configMap", "         may have pods that never run"];
     check_free("{kubectl: create configmap site}", mounts, pod, &free);
 }
 
@@ -134,7 +134,7 @@ fn a_variable_may_be_written_out_if_only_its_value_is_checked() {
                env: [{name: MODE, valueFrom: {secretKeyRef: {name: site, key: mode}}}]}]}}";
     let mode = "{id: c, points: 1, runs: {of: pod/web, image: nginx, env: {MODE: fast}}}";
     let setup = "{kubectl: create secret generic site --from-literal=mode=fast}";
-    check_free(setup, mode, pod, &["pod/web  may differ in env[MODE] (value: fast)"]);
+    check_free(setup, mode, pod, &["pod/web  may differ in env[name=MODE] (value: fast)"]);
 }
 
 #[test]

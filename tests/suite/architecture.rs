@@ -55,8 +55,9 @@ const GROUPS: &[(&str, &[Arrows])] = &[
         &[
             ("work", &[]),
             ("notation", &["kinds", "helm"]),
-            ("why", &["cluster"]),
-            ("reports", &["notation", "work", "cluster"]),
+            ("objects", &["cluster"]),
+            ("why", &["objects"]),
+            ("reports", &["notation", "work", "objects"]),
             ("screen", &["notation", "work", "cluster"]),
             ("run", &["reports"]),
             ("steps", &["run"]),

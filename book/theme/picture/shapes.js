@@ -181,7 +181,7 @@ export function drawGroup({ kind, box, title }) {
 export function toneOf(status) {
   if (status === "Running" || status === "Ready") return "good";
   if (["Terminating", "Completed", "Succeeded", ""].includes(status)) return "idle";
-  return /^(Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|Waiting|cordoned)$/.test(status)
+  return /^(Pending|SchedulingGated|ContainerCreating|PodInitializing|Init:\d+\/\d+|Waiting|cordoned)$/.test(status)
     ? "waiting"
     : "bad";
 }

@@ -72,6 +72,6 @@ pub use verbs::answer::{
 };
 pub use verbs::cel::CelCheck;
 pub use verbs::ingress_routes::Route;
-pub use verbs::outcomes::{ANY, Reference, shared_paths};
+pub use verbs::outcomes::{ANY, shared_paths};
 pub use verdicts::{failed_check, judge_after_windows, judge_now, judge_once, verdicts};
 pub use work_ahead::WorkAhead;

@@ -123,7 +123,7 @@ impl Check {
         let pods: Vec<_> = objects.iter().flat_map(|of| run.pods(of).unwrap_or_default()).collect();
         let mut names = BTreeSet::new();
         let mut mentioned = BTreeSet::new();
-        for object in involved.iter().map(|change| &change.object).chain(&pods) {
+        for object in involved.iter().map(|change| &change.object).chain(pods.iter().map(|pod| &pod.json)) {
             names.insert(object.name());
             collect_strings(&object["spec"], &mut mentioned);
         }

@@ -1,11 +1,11 @@
 //! The cause of a stuck object on a real cluster, where `why` cannot look into the components. It quotes what the cluster
 //! reports: the last words of a container that has failed, or else the most detailed warning.
 
-use k8s_openapi::api::core::v1::{ContainerStatus, Event, Pod};
+use k8s_openapi::api::core::v1::{ContainerStatus, Event};
 use labkit_cluster::client::Decode;
 use labkit_cluster::node::PodContainer;
 use labkit_notation::objects::ObjectRef;
-use labkit_run::state::workloads::key_of;
+use labkit_objects::{containers_in, last_exit_code};
 use labkit_run::state::{Run, objects_of};
 use labkit_text::{Text, text};
 
@@ -21,13 +21,12 @@ pub(crate) async fn reported_cause(run: &Run, stuck: &ObjectRef) -> Option<Text>
 }
 
 async fn failed_container(run: &Run, stuck: &ObjectRef) -> Option<Text> {
-    let stored = run.pods(stuck).ok()?.into_iter().next()?;
-    let pod = Pod::from_value(&stored).ok()?;
-    let status = pod.status?;
-    let mut statuses = status.init_container_statuses.into_iter().chain(status.container_statuses).flatten();
-    let (status, code) = statuses.find_map(|status| failure_code(&status).map(|code| (status, code)))?;
-    let has_ended = status.state.is_some_and(|state| state.terminated.is_some());
-    let container = PodContainer { pod: key_of(&stored), name: status.name, node: pod.spec?.node_name? };
+    let pod = run.pods(stuck).ok()?.into_iter().next()?;
+    let mut statuses = containers_in(pod.spec()).filter_map(|(container, _)| pod.status_of(container));
+    let (status, code) = statuses.find_map(|status| failure_code(status).map(|code| (status, code)))?;
+    let has_ended = status.state.as_ref().is_some_and(|state| state.terminated.is_some());
+    let node = pod.spec().node_name.clone()?;
+    let container = PodContainer { pod: pod.id.object_key(), name: status.name.clone(), node };
     let log = run.cluster.log(&container, !has_ended).await.unwrap_or_default();
     let name = container.name;
     Some(match log.trim().lines().last() {
@@ -41,9 +40,7 @@ async fn failed_container(run: &Run, stuck: &ObjectRef) -> Option<Text> {
 
 /// The exit code of a container's last run, if that has failed and the container is not ready.
 fn failure_code(status: &ContainerStatus) -> Option<i32> {
-    let mut states = status.state.iter().chain(&status.last_state);
-    let code = states.find_map(|state| state.terminated.as_ref())?.exit_code;
-    (code != 0 && !status.ready).then_some(code)
+    last_exit_code(status).filter(|code| *code != 0 && !status.ready)
 }
 
 /// Quotes the longest warning about an object, or about the ReplicaSets of a Deployment, whose names begin with its own.

@@ -1,10 +1,9 @@
 //! Names the object that keeps a cluster from coming to rest.
 
-use std::sync::Arc;
-
+use labkit_api::json::Json;
 use labkit_notation::objects::ObjectRef;
 use labkit_run::state::Run;
-use labkit_run::state::workloads::{key_of, selects};
+use labkit_run::state::workloads::selects;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -12,10 +11,11 @@ use crate::check::Check;
 
 /// Names a pod of the check that is among the `restless` objects.
 pub(crate) fn restless_pod(run: &Run, check: &Check, restless: &[Value]) -> Option<Text> {
-    let pods: Vec<Arc<Value>> =
-        check.objects().into_iter().filter_map(|of| run.pods(of).ok()).flatten().collect();
-    let is_pod =
-        |object: &&Value| object["kind"] == "Pod" && pods.iter().any(|pod| key_of(pod) == key_of(object));
+    let pods: Vec<_> = check.objects().into_iter().filter_map(|of| run.pods(of).ok()).flatten().collect();
+    let is_pod = |object: &&Value| {
+        object["kind"] == "Pod"
+            && pods.iter().any(|pod| pod.id.namespace == object.namespace() && pod.id.name == object.name())
+    };
     restless.iter().find(is_pod).map(|pod| keeps_changing(run, pod))
 }
 

@@ -4,12 +4,11 @@
 use std::collections::BTreeSet;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::{PersistentVolumeClaim, PodTemplateSpec, Service};
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Service};
 use labkit_api::json::Json;
 use labkit_api::patch::merge_patch;
-use labkit_cluster::client::Decode;
 use labkit_cluster::node::{Catalogue, ImageName};
-use labkit_lint::effect::workloads::pod_pointer;
+use labkit_objects::containers_in;
 use serde_json::{Value, json};
 
 use crate::objects::{Object, Origin};
@@ -184,14 +183,12 @@ fn storage_class(name: &str) -> Value {
 
 /// The images in a manifest that are not in labkit's catalogue.
 pub(crate) fn unknown_images(manifest: &Value) -> BTreeSet<String> {
-    let pod = pod_pointer(manifest)
-        .and_then(|pointer| PodTemplateSpec::from_value(manifest.pointer(pointer)?).ok());
-    let Some(spec) = pod.and_then(|pod| pod.spec) else { return BTreeSet::new() };
-    let containers = spec.containers.into_iter().chain(spec.init_containers.into_iter().flatten());
+    let object = labkit_objects::Object::of_json(manifest.clone());
+    let Some(spec) = object.pod_spec() else { return BTreeSet::new() };
     let catalogue = Catalogue::builtin();
     let is_unknown =
         |image: &String| ImageName::parse(image).is_ok_and(|name| catalogue.find(&name).is_unknown);
-    containers.filter_map(|container| container.image).filter(is_unknown).collect()
+    containers_in(spec).filter_map(|(container, _)| container.image.clone()).filter(is_unknown).collect()
 }
 
 /// The image without its tag.

@@ -1,4 +1,4 @@
-//! The fields of the Gateway API that this crate reads. Its kinds are custom resources, which k8s-openapi does not have.
+//! The fields of the Gateway API that the kit reads. Its kinds are custom resources, which k8s-openapi does not have.
 
 use labkit_cluster::network::gateway::GROUP;
 use serde::{Deserialize, Serialize};

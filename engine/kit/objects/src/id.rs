@@ -29,6 +29,11 @@ impl Id {
         Some(Id::new(kind, namespace, name))
     }
 
+    /// Returns the id of the object with a key, if it has a built-in kind.
+    pub fn of_built_in(key: &str) -> Option<Id> {
+        StoredKind::built_in().iter().find_map(|kind| Id::of_key(kind, key))
+    }
+
     /// Such as `pod/web`.
     pub fn reference(&self) -> String {
         format!("{}/{}", self.kind.to_lowercase(), self.name)

@@ -1,4 +1,4 @@
-//! The built-in kinds whose fields this crate reads, each with its type of k8s-openapi.
+//! The built-in kinds whose fields the kit reads, each with its type of k8s-openapi.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -18,7 +18,7 @@ use k8s_openapi::api::policy::v1 as policy;
 use k8s_openapi::api::rbac::v1 as rbac;
 use k8s_openapi::api::storage::v1 as storage;
 use k8s_openapi::kube_aggregator::pkg::apis::apiregistration::v1 as aggregator;
-use labkit_cluster::client::{Decode, pods};
+use labkit_cluster::client::Decode;
 use serde::de::DeserializeOwned;
 
 use crate::object::{Kind, Object, Typed};
@@ -103,56 +103,6 @@ kinds! { with_serde:
     ValidatingWebhooks = admission::ValidatingWebhookConfiguration {}
 }
 
-impl Pod {
-    /// Empty until the pod has a node.
-    pub fn node(&self) -> &str {
-        self.spec().node_name.or_empty()
-    }
-
-    pub fn phase(&self) -> &str {
-        pods::phase(&self.resource)
-    }
-
-    pub fn has_ended(&self) -> bool {
-        pods::has_ended(&self.resource)
-    }
-
-    /// Whether the pod has neither ended nor begun to be deleted.
-    pub fn is_active(&self) -> bool {
-        !self.has_ended() && !self.is_terminating()
-    }
-
-    pub fn uses_host_network(&self) -> bool {
-        self.spec().host_network == Some(true)
-    }
-
-    pub fn volume(&self, name: &str) -> Option<&core::Volume> {
-        self.spec().volumes.or_empty().iter().find(|volume| volume.name == name)
-    }
-
-    /// Those of the main containers come first.
-    pub fn container_statuses(&self) -> impl Iterator<Item = &core::ContainerStatus> {
-        let status = self.status();
-        status.container_statuses.or_empty().iter().chain(status.init_container_statuses.or_empty())
-    }
-
-    /// Returns the name and the end of the first container that has failed.
-    pub fn failed_container(&self) -> Option<(&str, &core::ContainerStateTerminated)> {
-        self.container_statuses().find_map(|status| {
-            let end = status.state.as_ref()?.terminated.as_ref()?;
-            (end.exit_code != 0).then_some((status.name.as_str(), end))
-        })
-    }
-
-    /// Returns the terms of which a node must match one.
-    pub fn node_affinity(&self) -> &[core::NodeSelectorTerm] {
-        let affinity = self.spec().affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref());
-        let required = affinity
-            .and_then(|affinity| affinity.required_during_scheduling_ignored_during_execution.as_ref());
-        required.map_or(&[], |required| &required.node_selector_terms)
-    }
-}
-
 impl Service {
     pub fn selector(&self) -> &BTreeMap<String, String> {
         self.spec().selector.or_empty()
@@ -162,6 +112,11 @@ impl Service {
     pub fn selects(&self, labels: &BTreeMap<String, String>) -> bool {
         let selector = self.selector();
         !selector.is_empty() && selector.iter().all(|(key, value)| labels.get(key) == Some(value))
+    }
+
+    /// Whether a pod is among the Service's endpoints once it is ready.
+    pub fn has_pod(&self, pod: &Pod) -> bool {
+        !self.has_type("ExternalName") && pod.id.namespace == self.id.namespace && self.selects(pod.labels())
     }
 
     pub fn ports(&self) -> &[core::ServicePort] {

@@ -3,21 +3,24 @@
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::ops::Deref;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1;
+use labkit_api::json::Json;
 use labkit_api::{ObjectMeta, Time};
 use labkit_cluster::client::Decode;
 use labkit_cluster::client::selectors::selector;
+use labkit_kinds::groups::KINDS;
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::id::Id;
+use crate::kinds::Pod;
 
 /// An object as etcd stores it. An encrypted one has only its id.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Object {
     pub id: Id,
     pub api_version: String,
@@ -25,8 +28,10 @@ pub struct Object {
     pub conditions: Vec<Condition>,
     /// The revision of etcd at the last write.
     pub revision: i64,
-    bytes: Bytes,
-    typed: OnceLock<Option<Box<dyn Any + Send + Sync>>>,
+    /// Null if the object is encrypted.
+    pub json: Arc<Value>,
+    pub bytes: Bytes,
+    typed: OnceLock<Option<Arc<dyn Any + Send + Sync>>>,
 }
 
 /// The fields that the conditions of all kinds share.
@@ -59,19 +64,30 @@ pub trait Kind: Deref<Target = Object> + Sized + Send + Sync + 'static {
 impl Object {
     /// Without an id, it takes the kind and the name from the object itself.
     pub fn decode(key: &str, id: Option<Id>, bytes: Bytes, revision: i64) -> Object {
-        // An encrypted object does not decode, and keeps only its id.
-        let labkit_api::Object { api_version, kind, metadata, rest } =
-            labkit_api::Object::decode(&bytes).unwrap_or_default();
+        let json = serde_json::from_slice(&bytes).unwrap_or_default();
+        Object::new(key, id, json, bytes, revision)
+    }
+
+    /// Reads an object that is not in etcd.
+    pub fn of_json(json: Value) -> Object {
+        let bytes = json.to_string().into();
+        Object::new("", None, json, bytes, 0)
+    }
+
+    /// Like [`Object::decode`], for a caller that has parsed the bytes itself.
+    pub fn new(key: &str, id: Option<Id>, json: Value, bytes: Bytes, revision: i64) -> Object {
+        let metadata = ObjectMeta::deserialize(&json["metadata"]).unwrap_or_default();
         let id = id.unwrap_or_else(|| Id {
-            kind,
+            kind: json["kind"].text().to_owned(),
             namespace: metadata.namespace.clone(),
             name: metadata.name.clone(),
             key: key.to_owned(),
         });
+        let api_version = json["apiVersion"].text().to_owned();
         // A custom kind may use the field in another way.
-        let conditions = rest.get("status").and_then(|status| status.get("conditions"));
-        let conditions = conditions.and_then(|list| Vec::deserialize(list).ok()).unwrap_or_default();
-        Object { id, api_version, metadata, conditions, revision, bytes, typed: OnceLock::new() }
+        let conditions = Vec::deserialize(&json["status"]["conditions"]).unwrap_or_default();
+        let json = Arc::new(json);
+        Object { id, api_version, metadata, conditions, revision, json, bytes, typed: OnceLock::new() }
     }
 
     /// Returns the object with all its fields, if it has this kind.
@@ -80,18 +96,28 @@ impl Object {
         if self.id.kind != K::NAME || group != K::GROUP {
             return None;
         }
-        let typed = self.typed.get_or_init(|| Some(Box::new(K::decode(self)?)));
+        let typed = self.typed.get_or_init(|| Some(Arc::new(K::decode(self)?)));
         typed.as_ref()?.downcast_ref()
+    }
+
+    /// Returns the object as a pod. If it cannot be decoded, as when it is encrypted, the pod has no spec and no status.
+    pub fn to_pod(&self) -> Arc<Pod> {
+        let decoded = self.typed::<Pod>().and_then(|_| self.typed.get()?.clone()?.downcast().ok());
+        decoded.unwrap_or_else(|| Arc::new(Typed { object: self.clone(), resource: Default::default() }))
+    }
+
+    /// Returns the cell STATUS of `kubectl get`. It is empty if the object is encrypted, or its kind has no such column.
+    pub fn status_cell(&self) -> String {
+        let Some(kind) = KINDS.iter().find(|kind| kind.kind == self.id.kind) else { return String::new() };
+        let column = kind.columns.iter().position(|column| column.name == "Status");
+        let Some((column, object)) = column.zip(self.untyped()) else { return String::new() };
+        // Only the other cells depend on the time.
+        kind.strategy.cells(&object, Timestamp::UNIX_EPOCH)[column].text().to_owned()
     }
 
     /// Returns the object for the functions of components that take any kind.
     pub fn untyped(&self) -> Option<labkit_api::Object> {
         labkit_api::Object::decode(&self.bytes).ok()
-    }
-
-    /// Null if the object is encrypted.
-    pub fn json(&self) -> Value {
-        serde_json::from_slice(&self.bytes).unwrap_or_default()
     }
 
     pub fn uid(&self) -> &str {
@@ -135,6 +161,11 @@ impl Object {
         self.metadata.controller().is_some_and(|reference| reference.uid == owner_uid)
     }
 
+    /// Unlike [`Object::is_controlled_by`], any owner counts.
+    pub fn is_owned_by(&self, owner: &Object) -> bool {
+        self.metadata.owner_references.iter().any(|reference| reference.uid == owner.uid())
+    }
+
     /// A missing selector selects nothing.
     pub fn is_selected_by(&self, labels: Option<&v1::LabelSelector>) -> bool {
         labels.is_some_and(|labels| selector(labels).matches(self.labels()))
@@ -153,17 +184,7 @@ impl Condition {
 
 impl<R> Typed<R> {
     pub fn parse(object: &Object, parse: fn(&[u8]) -> Option<R>) -> Option<Typed<R>> {
-        let resource = parse(&object.bytes)?;
-        let object = Object {
-            id: object.id.clone(),
-            api_version: object.api_version.clone(),
-            metadata: object.metadata.clone(),
-            conditions: object.conditions.clone(),
-            revision: object.revision,
-            bytes: object.bytes.clone(),
-            typed: OnceLock::new(),
-        };
-        Some(Typed { object, resource })
+        Some(Typed { resource: parse(&object.bytes)?, object: object.clone() })
     }
 }
 

@@ -1,7 +1,7 @@
 //! The objects of a cluster, read from etcd without a request and decoded when they are first needed.
 
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use labkit_cluster::Cluster;
@@ -10,6 +10,7 @@ use labkit_kinds::stored::{REGISTRY, StoredKind};
 use crate::id::Id;
 use crate::kinds::{Event, Pod};
 use crate::object::{Kind, Object};
+use crate::references::Reference;
 
 /// The most objects in a chain of owners. Owners can form a circle.
 const OWNER_CHAIN_MAX: usize = 4;
@@ -24,7 +25,7 @@ pub struct Objects {
 struct Entry {
     bytes: Bytes,
     revision: i64,
-    decoded: OnceLock<Object>,
+    decoded: OnceLock<Arc<Object>>,
 }
 
 /// Formats labels as a selector: `app=web,tier=front`.
@@ -42,6 +43,19 @@ impl Objects {
             entries.insert(String::from_utf8_lossy(&stored.key).into_owned(), entry);
         }
         Objects { kinds: [StoredKind::built_in(), &cluster.custom_kinds()].concat(), entries }
+    }
+
+    /// Collects objects that are decoded already. Those of custom kinds are left out.
+    pub fn of(decoded: impl IntoIterator<Item = Arc<Object>>) -> Objects {
+        let mut objects = Objects { kinds: StoredKind::built_in().to_vec(), entries: BTreeMap::new() };
+        for object in decoded {
+            let Some(kind) = objects.kind(&object.id.kind) else { continue };
+            let key = Id::new(kind, &object.id.namespace, &object.id.name).key;
+            let entry =
+                Entry { bytes: object.bytes.clone(), revision: object.revision, decoded: object.into() };
+            objects.entries.insert(key, entry);
+        }
+        objects
     }
 
     /// Returns the id of an object. The id of an unknown kind has no key.
@@ -78,7 +92,7 @@ impl Objects {
     pub fn get(&self, id: &Id) -> Option<&Object> {
         let entry = self.entries.get(&id.key)?;
         let decode = || Object::decode(&id.key, Some(id.clone()), entry.bytes.clone(), entry.revision);
-        Some(entry.decoded.get_or_init(decode))
+        Some(entry.decoded.get_or_init(|| Arc::new(decode())))
     }
 
     pub fn get_typed<K: Kind>(&self, id: &Id) -> Option<&K> {
@@ -93,9 +107,18 @@ impl Objects {
         self.get(&self.id(kind, namespace, name))
     }
 
+    /// Returns the object that a pod in a namespace refers to.
+    pub fn referenced(&self, namespace: &str, reference: Reference<'_>) -> Option<&Object> {
+        self.find_of_kind(reference.kind, namespace, reference.name)
+    }
+
     pub fn keys<'a>(&'a self, prefix: &'a str) -> impl Iterator<Item = &'a str> {
         let from = self.entries.range(prefix.to_owned()..).map(|(key, _)| key.as_str());
         from.take_while(move |key| key.starts_with(prefix))
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &Object> {
+        self.entries.keys().filter_map(|key| self.get(&self.id_of(key)?))
     }
 
     /// Returns the objects of a known kind. The empty namespace stands for all.

@@ -5,8 +5,14 @@ use std::collections::BTreeMap;
 use k8s_openapi::api::core::v1::{PodSpec, PodTemplateSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 
-use crate::kinds::{CronJob, DaemonSet, Deployment, Job, ReplicaSet, ReplicationController, StatefulSet};
+use crate::kinds::{
+    CronJob, DaemonSet, Deployment, Job, Pod, ReplicaSet, ReplicationController, StatefulSet,
+};
 use crate::object::Object;
+use crate::optional::OrEmpty;
+
+/// With this strategy, a controller replaces no pod by itself.
+const ON_DELETE: &str = "OnDelete";
 
 #[derive(Default)]
 pub struct Workload<'a> {
@@ -16,6 +22,25 @@ pub struct Workload<'a> {
     pub min_ready_seconds: Option<i32>,
     pub ready_pods: Option<i32>,
     pub observed_generation: Option<i64>,
+}
+
+/// How far a controller has brought its pods to the current template.
+#[derive(Debug, Clone, Copy)]
+pub struct Rollout {
+    pub desired: i32,
+    pub updated: i32,
+    /// The number of pods that the strategy updates by itself.
+    pub to_update: i32,
+    /// Whether the controller has seen the last change of the spec.
+    pub is_observed: bool,
+    pub is_paused: bool,
+}
+
+impl Rollout {
+    /// `pods` is the number of pods that have neither ended nor begun to be deleted.
+    pub fn is_finished(&self, pods: usize) -> bool {
+        self.is_observed && self.updated >= self.to_update && usize::try_from(self.desired) == Ok(pods)
+    }
 }
 
 impl<'a> Workload<'a> {
@@ -29,6 +54,59 @@ impl<'a> Workload<'a> {
 }
 
 impl Object {
+    /// Returns the spec of a pod, or that in the template of a workload.
+    pub fn pod_spec(&self) -> Option<&PodSpec> {
+        match self.typed::<Pod>() {
+            Some(pod) => pod.resource.spec.as_ref(),
+            None => self.workload().pod_spec(),
+        }
+    }
+
+    /// Returns the labels of a pod, or those in the template of a workload.
+    pub fn pod_labels(&self) -> Option<&BTreeMap<String, String>> {
+        if self.id.kind == "Pod" { Some(self.labels()) } else { self.workload().pod_labels() }
+    }
+
+    /// Only a Deployment, a StatefulSet, a DaemonSet and a ReplicaSet have one.
+    pub fn rollout(&self) -> Option<Rollout> {
+        let is_observed = self.workload().observed_generation.unwrap_or(0) >= self.metadata.generation;
+        let of_all_pods = |desired: i32, updated: Option<i32>| Rollout {
+            desired,
+            updated: updated.unwrap_or(0),
+            to_update: desired,
+            is_observed,
+            is_paused: false,
+        };
+        if let Some(deployment) = self.typed::<Deployment>() {
+            let rollout = of_all_pods(deployment.spec().replicas?, deployment.status().updated_replicas);
+            Some(Rollout { is_paused: deployment.spec().paused == Some(true), ..rollout })
+        } else if let Some(set) = self.typed::<StatefulSet>() {
+            let mut rollout = of_all_pods(set.spec().replicas?, set.status().updated_replicas);
+            let strategy = set.spec().update_strategy.clone().unwrap_or_default();
+            if strategy.type_.or_empty() == ON_DELETE {
+                rollout.to_update = 0;
+            } else if let Some(partition) = strategy.rolling_update.and_then(|update| update.partition) {
+                rollout.to_update -= partition;
+            }
+            Some(rollout)
+        } else if let Some(set) = self.typed::<DaemonSet>() {
+            let status = set.status();
+            let mut rollout = of_all_pods(status.desired_number_scheduled, status.updated_number_scheduled);
+            if set
+                .spec()
+                .update_strategy
+                .as_ref()
+                .is_some_and(|strategy| strategy.type_.or_empty() == ON_DELETE)
+            {
+                rollout.to_update = 0;
+            }
+            Some(rollout)
+        } else {
+            let set = self.typed::<ReplicaSet>()?;
+            Some(of_all_pods(set.spec().replicas?, Some(set.status().replicas)))
+        }
+    }
+
     /// Objects of other kinds have none of the fields.
     pub fn workload(&self) -> Workload<'_> {
         if let Some(deployment) = self.typed::<Deployment>() {

@@ -2,7 +2,7 @@
 //! `groups` lists what the submissions of a class have in common.
 //! `application` is the graph of its objects. The other public modules answer questions about the trace and the store.
 //!
-//! `metadata`, `pod` and `message_fields` read the JSON of objects and messages for the pictures.
+//! `message_fields` reads the JSON of messages for the pictures.
 
 pub mod application;
 mod class_json;
@@ -14,9 +14,7 @@ pub mod groups;
 pub mod key_history;
 mod markdown_text;
 mod message_fields;
-mod metadata;
 pub mod picture;
-mod pod;
 pub mod program_timeline;
 pub mod query;
 pub mod report;

@@ -164,7 +164,7 @@ impl ChangeLog {
         for change in missing.into_values() {
             // The user's last write may have been an update, after which a controller deleted the object.
             if change.after.is_none() || change.object().is_terminating() {
-                let object = change.earlier_object().map_or(Value::Null, Object::json);
+                let object = change.earlier_object().map_or(Value::Null, |object| Value::clone(&object.json));
                 deletions.push(Deletion { record: change.record, at: change.at, object });
             }
         }
@@ -339,8 +339,8 @@ impl Change {
         if !self.is_update() {
             return Vec::new();
         }
-        let before = first.earlier_object().map_or(Value::Null, Object::json);
-        let mut fields = changed_fields(&before, &self.object().json());
+        let before = first.earlier_object().map_or(&Value::Null, |object| &*object.json);
+        let mut fields = changed_fields(before, &self.object().json);
         if self.key.starts_with("/registry/secrets/") {
             mask_values(&mut fields);
         }

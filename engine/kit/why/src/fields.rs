@@ -1,7 +1,6 @@
-//! Compares two versions of an object.
+//! The fields that a write has changed, as a reader sees them.
 
-use std::collections::BTreeSet;
-
+use labkit_objects::{Pairing, Versions};
 use serde_json::Value;
 
 use crate::answer::{FieldChange, quote};
@@ -21,12 +20,24 @@ const BOOKKEEPING: [&str; 9] = [
 
 /// Returns the fields that differ.
 pub(crate) fn changed_fields(before: &Value, after: &Value) -> Vec<FieldChange> {
+    let show = |value: &Value| match value {
+        Value::Null => None,
+        Value::String(text) => Some(quote(text)),
+        other => Some(quote(&other.to_string())),
+    };
     let mut changes = Vec::new();
-    compare(String::new(), before, after, &mut changes);
-    // A condition's status and reason say enough.
-    changes.retain(|FieldChange { path, .. }| {
-        !(path.starts_with("status.conditions") && (path.ends_with(".type") || path.ends_with(".message")))
-    });
+    for Versions { path, before, after } in Versions::new(before, after).differences(Pairing::ByIdentifier) {
+        let keys = path.keys();
+        // A condition's status and reason say enough.
+        let is_detail = matches!(keys[..], ["status", "conditions", "type" | "message"]);
+        if !is_detail && !keys.iter().any(|key| BOOKKEEPING.contains(key)) {
+            changes.push(FieldChange {
+                path: quote(&path.to_string()),
+                before: show(before),
+                after: show(after),
+            });
+        }
+    }
     changes
 }
 
@@ -39,65 +50,15 @@ pub(crate) fn mask_values(changes: &mut [FieldChange]) {
     }
 }
 
-/// Whether a path contains `part` as whole names: `spec.template.spec.containers[web].image` has `template.spec` and
-/// `image`.
+/// Whether a path contains `part` as whole names: `spec.template.spec.containers[name=web].image` has `template.spec`,
+/// `web` and `image`.
 pub(crate) fn has_part(path: &str, part: &str) -> bool {
-    const BORDERS: [char; 3] = ['.', '[', ']'];
     path.match_indices(part).any(|(start, _)| {
         let before = &path[..start];
         let after = &path[start + part.len()..];
-        (before.is_empty() || before.ends_with(BORDERS)) && (after.is_empty() || after.starts_with(BORDERS))
+        (before.is_empty() || before.ends_with(['.', '=']))
+            && (after.is_empty() || after.starts_with(['.', '[', ']']))
     })
-}
-
-/// Adds the differences between two values at `path`, descending into maps and lists of objects.
-fn compare(path: String, before: &Value, after: &Value, changes: &mut Vec<FieldChange>) {
-    if before == after {
-        return;
-    }
-    let is_mapping = |value: &Value| value.is_object() || value.is_null();
-    if is_mapping(before) && is_mapping(after) {
-        let keys = [before, after].into_iter().filter_map(Value::as_object).flat_map(|fields| fields.keys());
-        let keys: BTreeSet<&String> = keys.collect();
-        for key in keys.into_iter().filter(|key| !BOOKKEEPING.contains(&key.as_str())) {
-            let path = if path.is_empty() { quote(key) } else { format!("{path}.{}", quote(key)) };
-            compare(path, &before[key], &after[key], changes);
-        }
-    } else if let Some((before, after)) = named_items(before).zip(named_items(after)) {
-        let find = |items: &[(String, &'_ Value)], name: &str| {
-            items.iter().find(|(item, _)| item == name).map_or(Value::Null, |(_, item)| (*item).clone())
-        };
-        let names: BTreeSet<&String> = before.iter().chain(&after).map(|(name, _)| name).collect();
-        for name in names {
-            compare(format!("{path}[{name}]"), &find(&before, name), &find(&after, name), changes);
-        }
-    } else {
-        let show = |value: &Value| match value {
-            Value::Null => None,
-            Value::String(text) => Some(quote(text)),
-            other => Some(quote(&other.to_string())),
-        };
-        changes.push(FieldChange { path, before: show(before), after: show(after) });
-    }
-}
-
-/// Names the objects in a list by the field that identifies them, or else by their positions.
-fn named_items(list: &Value) -> Option<Vec<(String, &Value)>> {
-    let items = if list.is_null() { &[] } else { list.as_array()?.as_slice() };
-    let mut named = Vec::new();
-    for (index, item) in items.iter().enumerate() {
-        let fields = item.as_object()?;
-        let name = ["name", "type", "key"].iter().find_map(|key| fields.get(*key)?.as_str());
-        named.push((name.map_or_else(|| index.to_string(), quote), item));
-    }
-    let names: BTreeSet<&String> = named.iter().map(|(name, _)| name).collect();
-    let has_duplicates = names.len() < named.len();
-    if has_duplicates {
-        for (index, (name, _)) in named.iter_mut().enumerate() {
-            *name = index.to_string();
-        }
-    }
-    Some(named)
 }
 
 #[cfg(test)]
@@ -118,14 +79,17 @@ mod tests {
     fn items_of_lists_are_matched_by_name() {
         let before = json!({"containers": [{"name": "web", "image": "a"}], "args": ["x"], "generation": 1});
         let after = json!({"containers": [{"name": "log"}, {"name": "web", "image": "b"}], "args": ["y"]});
-        let expected =
-            [r#"args: ["x"] > ["y"]"#, "containers[log].name:  > log", "containers[web].image: a > b"];
+        let expected = [
+            r#"args: ["x"] > ["y"]"#,
+            "containers[name=log].name:  > log",
+            "containers[name=web].image: a > b",
+        ];
         check(changed_fields(&before, &after), &expected);
     }
 
     #[test]
     fn only_whole_names_are_parts_of_a_path() {
-        let has = |part| has_part("spec.containers[web].resources.limits.cpu", part);
+        let has = |part| has_part("spec.containers[name=web].resources.limits.cpu", part);
         assert_eq!(
             ["containers", "web", "limits.cpu", "ontainers", "limit"].map(has),
             [true, true, true, false, false]

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{ContainerStateTerminated, ContainerStatus};
-use labkit_cluster::health::{Desired, STEADY_PERIOD};
+use labkit_cluster::health::STEADY_PERIOD;
 use labkit_objects::kinds::{DaemonSet, Event, Pod};
 use labkit_objects::{Condition, Object, OrEmpty, date};
 
@@ -169,10 +169,7 @@ impl Inquiry<'_> {
 
     /// Whether a workload lacks pods, has too many, or has some with an older template.
     pub(crate) fn has_unfinished_rollout(&self, workload: &Object) -> bool {
-        if workload.workload().template.is_none() {
-            return false;
-        }
-        let Some(rollout) = Desired::of(&workload.id.kind, &workload.json()).rollout else { return false };
+        let Some(rollout) = workload.rollout() else { return false };
         let pods = self.objects.pods_of(workload);
         let active = pods.iter().filter(|pod| pod.is_active()).count();
         // A DaemonSet keeps its pod on a node that was tainted later, but no longer counts it.

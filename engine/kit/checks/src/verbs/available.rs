@@ -73,7 +73,9 @@ impl CheckVerb for AvailableCheck {
             let fact = Fact::new(text!("ready pods"), ready).wanting(text!("at least {least}"));
             let count_finding = Finding::about(self.of.to_string(), vec![fact]);
             match pods.iter().find(|pod| !is_ready(pod)) {
-                Some(pod) if ready < least => CheckResult::unmet(count_finding.and(unready(pod))),
+                Some(pod) if ready < least => CheckResult::unmet(
+                    count_finding.and(unready(&labkit_objects::Object::of_json(Value::clone(pod)).to_pod())),
+                ),
                 _ => CheckResult::one(ready >= least, count_finding),
             }
         })

@@ -12,7 +12,6 @@ use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
 use labkit_run::findings::{Fact, Finding, missing, unready};
 use labkit_run::state::Run;
-use labkit_run::state::workloads::key_of;
 use labkit_run::{CheckResult, Validator, exclusive_fields};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
@@ -112,7 +111,7 @@ impl PodOrNode {
     /// The selected container of each matching pod that is on a node.
     pub(super) fn containers(&self, run: &Run) -> Vec<PodContainer> {
         if let Some(of) = &self.of {
-            let keys: Vec<_> = run.pods(of).iter().flatten().map(|pod| key_of(pod)).collect();
+            let keys: Vec<_> = run.pods(of).iter().flatten().map(|pod| pod.id.object_key()).collect();
             let namespaces: BTreeSet<_> = keys.iter().map(|key| &key.namespace).collect();
             let everything = LabelSelector::everything();
             let mut found = Vec::new();

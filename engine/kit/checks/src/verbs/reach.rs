@@ -6,12 +6,11 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use http::StatusCode;
 use http::header::{HOST, HeaderValue};
-use k8s_openapi::api::core::v1::Service;
 use labkit_api::json::Json;
-use labkit_cluster::client::Decode;
 use labkit_cluster::network::{ConnectError, Message, Reply};
 use labkit_cluster::{CallEnd, PreviewError, PreviewHost, Unreachable};
 use labkit_notation::objects::ObjectRef;
+use labkit_objects::kinds::Service;
 use labkit_run::cluster::{Exchange, Replies};
 use labkit_run::findings::{Datum, Fact, Finding, about, missing};
 use labkit_run::state::{Addressee, Run, objects_of};
@@ -202,7 +201,7 @@ impl ReachCheck {
         let mut addresses: Vec<Ipv4Addr> = Vec::new();
         if let Some(server) = &self.server {
             let pods = run.pods(server).unwrap_or_default();
-            addresses = pods.iter().filter_map(|pod| pod["status"]["podIP"].as_str()?.parse().ok()).collect();
+            addresses = pods.iter().filter_map(|pod| pod.status().pod_ip.as_ref()?.parse().ok()).collect();
             if addresses.is_empty() {
                 let server = PodOrNode { of: Some(server.clone()), ..PodOrNode::default() };
                 return CheckResult::unmet(server.not_running(run));
@@ -248,15 +247,15 @@ impl ReachCheck {
             Err(error) => return CheckResult::failed(error),
         };
         let Some(stored) = found.first() else { return CheckResult::unmet(missing(run, service)) };
-        let ports = Service::from_value(&stored.object).ok().and_then(|service| service.spec?.ports);
+        let ports = stored.object.typed::<Service>().map_or(&[][..], Service::ports);
         let mut results = Vec::new();
-        for port in ports.iter().flatten().filter(|port| port.protocol.as_deref() == Some("TCP")) {
-            let to = format!("{}.{}:{}", stored.object.name(), stored.object.namespace(), port.port);
+        for port in ports.iter().filter(|port| port.protocol.as_deref() == Some("TCP")) {
+            let to = format!("{}.{}:{}", stored.object.id.name, stored.object.id.namespace, port.port);
             results.push(ReachCheck { to, ..self.clone() }.evaluate(run).await);
         }
         if results.is_empty() {
             let fact = Fact::new(".spec.ports", Datum::Nothing).wanting(Datum::plain("TCP"));
-            return CheckResult::unmet(about(&stored.object, vec![fact]));
+            return CheckResult::unmet(about(&stored.object.json, vec![fact]));
         }
         CheckResult::all(results)
     }
@@ -428,7 +427,7 @@ fn explain_failure_at_service(run: &Run, received: &Replies) -> Finding {
 /// Returns a fact if a Service lacks a port. A request to it gets no answer, whatever the state of the pods.
 fn missing_port(run: &Run, service: &ObjectRef, wanted: u16) -> Option<Fact> {
     let found = run.workloads(service).ok()?;
-    let ports = Service::from_value(&found.first()?.object).ok()?.spec?.ports?;
+    let ports = found.first()?.object.typed::<Service>()?.spec().ports.as_ref()?;
     if ports.iter().any(|port| port.port == i32::from(wanted)) {
         return None;
     }

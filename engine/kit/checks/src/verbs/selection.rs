@@ -1,16 +1,17 @@
 //! Selects stored objects, and finds the fields in which two versions of an object differ.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use labkit_notation::object_name::{ALL_KINDS, ObjectName, or_name};
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
+use labkit_objects::{Pairing, Versions};
 use labkit_run::Validator;
 use labkit_run::state::workloads::selects;
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 const DEFAULT_NAMESPACE: &str = "default";
 
@@ -105,62 +106,10 @@ pub(super) fn covers(field: &str, path: &str) -> bool {
     path.strip_prefix(field).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
-/// Returns the paths of the values that differ. A path such as `containers.image` maps to one that names the item:
-/// `containers[name=web].image`.
-pub(super) fn differences(before: &Value, after: &Value) -> BTreeMap<String, String> {
-    let mut found = BTreeMap::new();
-    collect_differences("", "", before, after, &mut found);
-    found
-}
-
-/// Returns the value at a path that names its items. A key can contain dots.
-pub(super) fn value_at<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
-    if path.is_empty() {
-        return Some(value);
-    }
-    if let Some(inner) = path.strip_prefix('[') {
-        let (id, rest) = inner.split_once(']')?;
-        let item = match id.strip_prefix("name=") {
-            Some(name) => value.as_array()?.iter().find(|item| item["name"] == name),
-            None => value.get(id.parse::<usize>().ok()?),
-        };
-        return value_at(item?, rest.trim_start_matches('.'));
-    }
-    value.as_object()?.iter().find_map(|(key, field)| {
-        let rest = path.strip_prefix(key).filter(|rest| rest.is_empty() || rest.starts_with(['.', '[']))?;
-        value_at(field, rest.trim_start_matches('.'))
-    })
-}
-
-/// Adds the differences below one path to `found`. `path` leaves out the items of lists, and `item_path` names them.
-fn collect_differences(
-    path: &str,
-    item_path: &str,
-    before: &Value,
-    after: &Value,
-    found: &mut BTreeMap<String, String>,
-) {
-    let is_map = |value: &Value| value.is_object() || value.is_null();
-    match (before, after) {
-        _ if before == after => {}
-        _ if is_map(before) && is_map(after) => {
-            let names = [before, after].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
-            for name in names.collect::<BTreeSet<_>>() {
-                let below =
-                    |path: &str| if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-                collect_differences(&below(path), &below(item_path), &before[name], &after[name], found);
-            }
-        }
-        (Value::Array(before), Value::Array(after)) if before.len() == after.len() => {
-            for (index, (before, after)) in before.iter().zip(after).enumerate() {
-                let item = before["name"].as_str().map_or(index.to_string(), |name| format!("name={name}"));
-                collect_differences(path, &format!("{item_path}[{item}]"), before, after, found);
-            }
-        }
-        _ => {
-            found.insert(path.to_owned(), item_path.to_owned());
-        }
-    }
+/// Returns the values that differ, by their paths as lab files write them: `containers.image`, without the items.
+pub(super) fn differences<'a>(before: &'a Value, after: &'a Value) -> BTreeMap<String, Versions<'a>> {
+    let differences = Versions::new(before, after).differences(Pairing::ByPosition);
+    differences.into_iter().map(|difference| (difference.path.keys().join("."), difference)).collect()
 }
 
 #[cfg(test)]
@@ -172,15 +121,6 @@ mod tests {
     #[track_caller]
     fn check(before: Value, after: Value, expected: &str) {
         assert_eq!(Vec::from_iter(differences(&before, &after).into_keys()).join(" "), expected);
-    }
-
-    #[test]
-    fn each_difference_leads_to_its_value() {
-        let object =
-            |value: i32| json!({"a": [{"name": "x", "b": [value]}], "labels": {"app.io/name": value}});
-        let after = object(2);
-        let paths = differences(&object(1), &after);
-        assert_eq!(Vec::from_iter(paths.values().map(|path| value_at(&after, path))), [Some(&json!(2)); 2]);
     }
 
     #[test]

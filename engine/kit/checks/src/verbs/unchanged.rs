@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
+use labkit_objects::Versions;
 use labkit_run::findings::{Datum, Fact, Finding, about, field_fact};
 use labkit_run::state::Run;
 use labkit_run::state::store::NetChange;
@@ -14,7 +15,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::selection::{Selection, covers, differences, value_at};
+use super::selection::{Selection, covers, differences};
 use crate::check_verb::{CheckVerb, Input, Sort};
 
 /// `unchanged: {except: [{kind: Deployment, name: web, fields: [spec.replicas]}]}`. A change that was taken back does
@@ -216,9 +217,9 @@ impl UnchangedCheck {
         if paths.contains_key(DELETION) {
             return Some(about_loss(original, text!("being deleted")));
         }
-        let fact_of = |path: &String| {
-            let old_value = value_at(&before, path).unwrap_or(&Value::Null);
-            field_fact(original, path, value_at(&after, path), Some(old_value))
+        let fact_of = |Versions { path, before, after }: &Versions<'_>| {
+            let found = Some(*after).filter(|after| !after.is_null());
+            field_fact(original, &path.to_string(), found, Some(before))
         };
         Some(about(original, paths.values().map(fact_of).collect()))
     }
@@ -228,8 +229,9 @@ impl UnchangedCheck {
 fn has_student_changed(run: &Run, change: &NetChange, path: &str) -> bool {
     change.students_writes.iter().any(|write| match write {
         (Some(before), Some(after)) => {
-            let changed = differences(&run.store.decode(before), &run.store.decode(after));
-            changed.keys().any(|field| covers(field, path) || covers(path, field))
+            let before = run.store.decode(before);
+            let after = run.store.decode(after);
+            differences(&before, &after).keys().any(|field| covers(field, path) || covers(path, field))
         }
         _ => true,
     })

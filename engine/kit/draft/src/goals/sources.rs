@@ -3,11 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::core::v1::{ConfigMap, Container, EnvVar, PodSpec, Secret, VolumeMount};
-use labkit_checks::{ANY, Reference, shared_paths};
+use k8s_openapi::api::core::v1::{ConfigMap, Container, PodSpec, Secret, VolumeMount};
+use labkit_checks::{ANY, shared_paths};
 use labkit_cluster::client::Decode;
 use labkit_lint::effect::without_templates;
 use labkit_lint::effect::workloads::pod_pointer;
+use labkit_objects::{Reference, containers_in};
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -54,7 +55,7 @@ pub(crate) fn uses(workload: &Object, object: &Object) -> bool {
         return false;
     }
     let Some(spec) = workload.pod_spec() else { return false };
-    let containers = spec.containers.iter().chain(spec.init_containers.iter().flatten());
+    let containers = containers_in(spec).map(|(container, _)| container);
     mounts(workload, object)
         || containers.flat_map(Reference::of_environment).any(|source| refers_to(source, object))
 }
@@ -123,8 +124,8 @@ impl Consumer<'_> {
     fn goals_for_variables(&self) -> Vec<Goal> {
         let mut goals = Vec::new();
         for (index, variable) in self.container.env.iter().flatten().enumerate() {
-            let source = Reference::of_variable(variable).and_then(|source| self.find(source));
-            let Some((source, key)) = source.zip(key_of(variable)) else { continue };
+            let Some(reference) = Reference::of_variable(variable) else { continue };
+            let Some((source, key)) = self.find(reference).zip(reference.key) else { continue };
             goals.extend(self.variable_goals(
                 &variable.name,
                 source,
@@ -197,11 +198,4 @@ fn values_of(source: &Object, manifest: &Value) -> BTreeMap<String, String> {
     }
     let data = Secret::from_value(manifest).ok().and_then(|secret| secret.data).unwrap_or_default();
     data.into_iter().map(|(key, bytes)| (key, String::from_utf8_lossy(&bytes.0).into_owned())).collect()
-}
-
-/// The key in the ConfigMap or the Secret that a variable comes from.
-fn key_of(variable: &EnvVar) -> Option<&str> {
-    let from = variable.value_from.as_ref()?;
-    let in_config_map = from.config_map_key_ref.as_ref().map(|selector| selector.key.as_str());
-    in_config_map.or(from.secret_key_ref.as_ref().map(|selector| selector.key.as_str()))
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
 use labkit_notation::template::plain_text;
+use labkit_objects::{FieldPath, Versions};
 use labkit_reports::finding::Literal;
 use labkit_reports::report::{Difference, DifferenceKind};
 use serde_json::Value;
@@ -30,7 +31,9 @@ pub(crate) fn compare(student: &[Value], solution: &[Value], variants: &[String]
     for kind in kinds {
         let comparison =
             Comparison { kind, student_names: &student_names, solution_names: &solution_names, variants };
-        for difference in comparison.compare_lists("", of_kind(student, kind), of_kind(solution, kind)) {
+        for difference in
+            comparison.compare_lists(&FieldPath::default(), of_kind(student, kind), of_kind(solution, kind))
+        {
             if !differences.contains(&difference) {
                 differences.push(difference);
             }
@@ -63,33 +66,37 @@ struct Pair {
 }
 
 impl Comparison<'_> {
-    fn compare_values(&self, path: &str, student: &Value, solution: &Value) -> Vec<Difference> {
+    /// `before` is the solution's value, and `after` the student's.
+    fn compare_values(&self, versions: &Versions<'_>) -> Vec<Difference> {
+        let Versions { ref path, before: solution, after: student } = *versions;
         let is_list_of_maps = |value: &Value| value.items().first().is_some_and(Value::is_object);
         if student == solution || (is_blank(student) && is_blank(solution)) {
             Vec::new()
         } else if student.is_object() && solution.is_object() {
-            self.compare_maps(path, student, solution)
+            let mut fields = versions.fields();
+            fields.retain(|field| !LABEL_FIELDS.contains(&field.path.key()));
+            fields.sort_by(|one, other| one.path.cmp(&other.path));
+            fields.iter().flat_map(|field| self.compare_values(field)).collect()
         } else if is_list_of_maps(student) && is_list_of_maps(solution) {
             self.compare_lists(path, student.items().iter().collect(), solution.items().iter().collect())
-        } else if self.is_free_choice(path, student, solution) {
+        } else if self.is_free_choice(&path.dotted(), student, solution) {
             Vec::new()
         } else {
             vec![self.difference(path, student, solution)]
         }
     }
 
-    fn compare_maps(&self, path: &str, student: &Value, solution: &Value) -> Vec<Difference> {
-        let keys: BTreeSet<&str> =
-            student.entries().into_iter().chain(solution.entries()).map(|(key, _)| key).collect();
-        let mut differences = Vec::new();
-        for key in keys.into_iter().filter(|key| !LABEL_FIELDS.contains(key)) {
-            differences.extend(self.compare_values(&format!("{path}.{key}"), &student[key], &solution[key]));
-        }
-        differences
+    fn compare_items(&self, list: &FieldPath, student: &Value, solution: &Value) -> Vec<Difference> {
+        self.compare_values(&Versions { path: item_path(list, solution), before: solution, after: student })
     }
 
     /// Pairs each of the solution's items with the student's that has its name, or else with the most similar one.
-    fn compare_lists(&self, path: &str, mut student: Vec<&Value>, solution: Vec<&Value>) -> Vec<Difference> {
+    fn compare_lists(
+        &self,
+        path: &FieldPath,
+        mut student: Vec<&Value>,
+        solution: Vec<&Value>,
+    ) -> Vec<Difference> {
         let mut differences = Vec::new();
         let mut unpaired = Vec::new();
         for wanted in solution {
@@ -97,11 +104,7 @@ impl Comparison<'_> {
                 *item == wanted || (identity(item).is_some() && identity(item) == identity(wanted))
             };
             match student.iter().position(is_same) {
-                Some(index) => differences.extend(self.compare_values(
-                    &item_path(path, wanted),
-                    student.remove(index),
-                    wanted,
-                )),
+                Some(index) => differences.extend(self.compare_items(path, student.remove(index), wanted)),
                 None => unpaired.push(wanted),
             }
         }
@@ -120,11 +123,11 @@ impl Comparison<'_> {
     }
 
     /// Returns the pair with the fewest differences.
-    fn most_similar(&self, path: &str, student: &[&Value], solution: &[&Value]) -> Option<Pair> {
+    fn most_similar(&self, path: &FieldPath, student: &[&Value], solution: &[&Value]) -> Option<Pair> {
         let mut pairs = Vec::new();
         for (student_index, item) in candidates(student) {
             for (solution_index, wanted) in candidates(solution) {
-                let differences = self.compare_values(&item_path(path, wanted), item, wanted);
+                let differences = self.compare_items(path, item, wanted);
                 pairs.push(Pair { student_index, solution_index, differences });
             }
         }
@@ -146,7 +149,8 @@ impl Comparison<'_> {
         is_reference || has_variant
     }
 
-    fn difference(&self, path: &str, student: &Value, solution: &Value) -> Difference {
+    fn difference(&self, path: &FieldPath, student: &Value, solution: &Value) -> Difference {
+        let path = &path.dotted();
         let how = if is_blank(student) {
             DifferenceKind::Missing
         } else if is_blank(solution) {
@@ -205,15 +209,13 @@ fn env_variable_name(item: &Value) -> Option<&str> {
     item["name"].as_str().filter(|name| name.contains(char::is_uppercase))
 }
 
-/// Returns the path of an item in the list at `path`. Whole objects have the empty path.
-fn item_path(path: &str, item: &Value) -> String {
+/// Returns the path of an item in the list at `path`. Whole objects have the empty path. Only a variable is named,
+/// because students choose the names and the order of other items.
+fn item_path(path: &FieldPath, item: &Value) -> FieldPath {
     if path.is_empty() {
-        return String::new();
+        return FieldPath::default();
     }
-    match env_variable_name(item) {
-        Some(name) => format!("{path}[{name}]"),
-        None => format!("{path}[]"),
-    }
+    if env_variable_name(item).is_some() { path.item(0, item) } else { path.labelled_item(0, "") }
 }
 
 /// Whether a text contains the value of a variant. A number must match whole, but may have a unit, as in `200Mi`.
@@ -275,8 +277,8 @@ mod tests {
         check(
             &[("MODE", "MOOD")],
             &[
-                "Pod.spec.containers[].env[MODE] Missing ",
-                "Pod.spec.containers[].env[MOOD] Added {name: MOOD, value: red}",
+                "Pod.spec.containers[].env[name=MODE] Missing ",
+                "Pod.spec.containers[].env[name=MOOD] Added {name: MOOD, value: red}",
             ],
         );
         check(&[("kind: Secret", "kind: ConfigMap")], &[r#"ConfigMap Added "key""#, "Secret Missing "]);

@@ -1,24 +1,18 @@
 //! The pods of a workload.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use k8s_openapi::api::core::v1::{Pod, PodStatus, Service};
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::json::Json;
 pub use labkit_notation::written::pod_pointer;
-use serde::Deserialize;
+use labkit_objects::kinds::{Pod, Service};
+use labkit_objects::{Object, Objects, OrEmpty};
 use serde_json::Value;
 
-use super::{kind_of, typed};
+use super::kind_of;
 
 pub fn pod_of(object: &Value) -> Option<&Value> {
     object.pointer(pod_pointer(object)?)
-}
-
-/// The containers and the init containers.
-pub fn containers(workload: &Value) -> impl Iterator<Item = &Value> {
-    let spec = pod_of(workload).map_or(&Value::Null, |pod| &pod["spec"]);
-    spec["containers"].items().iter().chain(spec["initContainers"].items())
 }
 
 /// Whether the object has pods that are meant to keep running.
@@ -26,43 +20,40 @@ pub fn keeps_running(object: &Value) -> bool {
     pod_pointer(object).is_some() && !matches!(kind_of(object), "Job" | "CronJob")
 }
 
-/// A pod's name begins with that of its workload.
-fn is_pod_of(pod: &Value, workload: &Value) -> bool {
-    kind_of(pod) == "Pod"
-        && pod.namespace() == workload.namespace()
-        && pod.name().starts_with(workload.name())
-}
-
-/// The statuses of the pods that a workload keeps running, among these stored objects.
-fn pod_statuses(workload: &Value, objects: &[Value]) -> impl Iterator<Item = PodStatus> {
-    let pods = objects.iter().filter(|pod| keeps_running(workload) && is_pod_of(pod, workload));
-    pods.filter_map(|pod| typed::<Pod>(pod)?.status)
+/// Whether a workload keeps a pod running that `is_wanted` accepts, among these stored objects.
+fn has_pod(workload: &Value, stored: &[Value], is_wanted: fn(&Pod) -> bool) -> bool {
+    if !keeps_running(workload) {
+        return false;
+    }
+    let objects = Objects::of(stored.iter().map(|object| Arc::new(Object::of_json(object.clone()))));
+    let found = objects.find_of_kind(kind_of(workload), workload.namespace(), workload.name());
+    found.is_some_and(|found| objects.pods_of(found).into_iter().chain(found.typed()).any(is_wanted))
 }
 
 /// Whether a container of a workload has restarted, among these stored objects.
-pub(crate) fn has_crashed(workload: &Value, objects: &[Value]) -> bool {
-    let mut containers =
-        pod_statuses(workload, objects).filter_map(|status| status.container_statuses).flatten();
-    containers.any(|container| container.restart_count > 0)
+pub(crate) fn has_crashed(workload: &Value, stored: &[Value]) -> bool {
+    has_pod(workload, stored, |pod| {
+        pod.status().container_statuses.or_empty().iter().any(|container| container.restart_count > 0)
+    })
 }
 
-pub(crate) fn has_running_pod(workload: &Value, objects: &[Value]) -> bool {
-    pod_statuses(workload, objects).any(|status| status.phase.as_deref() == Some("Running"))
+pub(crate) fn has_running_pod(workload: &Value, stored: &[Value]) -> bool {
+    has_pod(workload, stored, |pod| pod.phase() == "Running")
 }
 
 pub(crate) fn pod_labels(workload: &Value) -> Option<BTreeMap<String, String>> {
-    ObjectMeta::deserialize(pod_of(workload)?.get("metadata")?).ok()?.labels
+    Object::of_json(workload.clone()).pod_labels().cloned()
 }
 
 /// Returns `None` for a Service without a selector, and for any other object.
 pub(crate) fn selector_of(service: &Value) -> Option<BTreeMap<String, String>> {
-    typed::<Service>(service)?.spec?.selector.filter(|selector| !selector.is_empty())
+    let selector = Object::of_json(service.clone()).typed::<Service>()?.selector().clone();
+    (!selector.is_empty()).then_some(selector)
 }
 
 /// Whether a Service selects the pods of a workload.
 pub fn is_behind(workload: &Value, service: &Value) -> bool {
     let Some(labels) = pod_labels(workload) else { return false };
-    let Some(selector) = selector_of(service) else { return false };
     workload.namespace() == service.namespace()
-        && selector.iter().all(|(key, value)| labels.get(key) == Some(value))
+        && Object::of_json(service.clone()).typed::<Service>().is_some_and(|service| service.selects(&labels))
 }

@@ -2,17 +2,17 @@
 //! as an image that cannot be pulled. So the first ones are those that probably work as well as the original.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use k8s_openapi::api::core::v1::{ConfigMap, EnvVar, Secret};
+use k8s_openapi::api::core::v1::EnvVar;
 use labkit_api::json::Json;
+use labkit_objects::{FieldPath, Object, Reference};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-use super::place::Place;
 use crate::effect::workloads::keeps_running;
-use crate::effect::{is_same, kind_of, typed, written};
+use crate::effect::{is_same, kind_of, written};
 
 /// A value that differs from a text, and that nothing else has.
-pub(super) fn made_up(manifest: &Value, place: &Place, text: &str) -> Value {
+pub(super) fn made_up(manifest: &Value, place: &FieldPath, text: &str) -> Value {
     let is_encoded = kind_of(manifest) == "Secret" && place.keys().first() == Some(&"data");
     if is_encoded { BASE64_STANDARD.encode("other").into() } else { format!("{text}-other").into() }
 }
@@ -45,12 +45,12 @@ pub(super) fn other_images(image: &str) -> Vec<Value> {
 }
 
 /// The words of a `command` or of `args` count as one value.
-pub(super) fn is_command(place: &Place, value: &Value) -> bool {
+pub(super) fn is_command(place: &FieldPath, value: &Value) -> bool {
     value.is_array() && matches!(place.key(), "command" | "args")
 }
 
 /// A command that does nothing, for as long as its container has to run.
-pub(super) fn idle_command(manifest: &Value, place: &Place) -> Value {
+pub(super) fn idle_command(manifest: &Value, place: &FieldPath) -> Value {
     let is_of_main_container = place.keys().ends_with(&["containers", place.key()]);
     let owner = place.value_in(manifest, 1);
     let is_sidecar = owner["restartPolicy"] == "Always";
@@ -65,8 +65,13 @@ pub(super) fn idle_command(manifest: &Value, place: &Place) -> Value {
 }
 
 /// If a text is the name of a stored object, and its path says the kind, returns the name of another one of that kind.
-pub(super) fn other_object(manifest: &Value, place: &Place, name: &str, stored: &[Value]) -> Option<Value> {
-    let path = place.path.to_lowercase();
+pub(super) fn other_object(
+    manifest: &Value,
+    place: &FieldPath,
+    name: &str,
+    stored: &[Value],
+) -> Option<Value> {
+    let path = place.to_string().to_lowercase();
     let is_in_reach = |object: &&Value| [manifest.namespace(), ""].contains(&object.namespace());
     let is_referred_to = |object: &&Value| {
         let kind = kind_of(object);
@@ -82,16 +87,13 @@ pub(super) fn other_object(manifest: &Value, place: &Place, name: &str, stored: 
 
 /// The value that a variable gets from a ConfigMap or a Secret in a namespace.
 pub(super) fn referenced_value(variable: &Value, namespace: &str, stored: &[Value]) -> Option<String> {
-    let source = EnvVar::deserialize(variable).ok()?.value_from?;
-    let named = |name: String| {
-        stored.iter().filter(move |object| object.name() == name && object.namespace() == namespace)
+    let variable = EnvVar::deserialize(variable).ok()?;
+    let source = Reference::of_variable(&variable)?;
+    let is_source = |object: &&Value| {
+        kind_of(object) == source.kind && object.name() == source.name && object.namespace() == namespace
     };
-    if let Some(reference) = source.config_map_key_ref {
-        return named(reference.name).find_map(typed::<ConfigMap>)?.data?.remove(&reference.key);
-    }
-    let reference = source.secret_key_ref?;
-    let bytes = named(reference.name).find_map(typed::<Secret>)?.data?.remove(&reference.key)?;
-    String::from_utf8(bytes.0).ok()
+    let object = Object::of_json(stored.iter().find(is_source)?.clone());
+    String::from_utf8(object.data().get(source.key?)?.to_vec()).ok()
 }
 
 /// Candidates for one more item after `last`. The emptiest come first, because in a policy they allow the most.

@@ -3,12 +3,12 @@
 
 use labkit_api::json::Json;
 use labkit_notation::template::plain_text;
+use labkit_objects::{FieldPath, Versions};
 use serde_json::{Value, json};
 
 use super::alternatives::{
     further_items, idle_command, is_command, made_up, other_images, other_object, referenced_value, shifted,
 };
-use super::place::Place;
 use super::validation::{is_valid_edit, supported_values};
 use super::vocabulary::Vocabulary;
 use super::{Freedom, Weight};
@@ -20,8 +20,8 @@ use crate::effect::{Change, Effect, kind_of, without_defaults};
 pub(super) struct Edit {
     /// The index of the change in the task's effect.
     pub change: usize,
-    /// Without segments, the whole change is left out.
-    pub place: Place,
+    /// With the empty path, the whole change is left out.
+    pub place: FieldPath,
     /// Null removes the field or the item.
     pub value: Value,
     pub freedom: Freedom,
@@ -31,14 +31,6 @@ pub(super) struct Edit {
     pub is_suspect: bool,
     /// The edits to try if it does.
     pub otherwise: Vec<Edit>,
-}
-
-/// A value in the changed object.
-struct Node<'a> {
-    place: Place,
-    value: &'a Value,
-    /// The value before the task. It is null if there was none.
-    before: &'a Value,
 }
 
 /// Builds the edits for one change of the solution.
@@ -57,12 +49,12 @@ pub(super) fn omission(effect: &Effect, index: usize, vocabulary: &Vocabulary) -
     let change = &effect.changes[index];
     let stated = if change.is_creation() { change.after.clone() } else { without_defaults(&change.after) };
     let editor = Editor { index, change, stated, stored: &effect.after, vocabulary };
-    let root = Node { place: Place::default(), value: &change.after, before: &change.before };
+    let root = Versions::new(&change.before, &change.after);
     let mut otherwise = editor.edits_inside(&root, false);
     otherwise.extend(editor.unschedulable());
     Edit {
         change: index,
-        place: Place::default(),
+        place: FieldPath::default(),
         value: Value::Null,
         freedom: if change.is_creation() { Freedom::BeAbsent } else { Freedom::StayUnchanged },
         example: None,
@@ -72,67 +64,57 @@ pub(super) fn omission(effect: &Effect, index: usize, vocabulary: &Vocabulary) -
     }
 }
 
-impl<'a> Node<'a> {
-    /// Whether the value was already there before the task.
-    fn is_given(&self) -> bool {
-        self.value == self.before
-    }
+/// Whether a value was already there before the task.
+fn is_given(node: &Versions<'_>) -> bool {
+    node.after == node.before
+}
 
-    /// The fields, including those that the solution has removed, or the items.
-    fn children(&self) -> Vec<Node<'a>> {
-        let mut children = Vec::new();
-        let mut keys: Vec<&str> = self.value.entries().into_iter().map(|(key, _)| key).collect();
-        if self.value.is_object() {
-            let earlier_keys = self.before.entries().into_iter().map(|(key, _)| key);
-            keys.extend(earlier_keys.filter(|key| self.value.get(key).is_none()));
-        }
-        for key in keys {
-            children.push(Node {
-                place: self.place.field(key),
-                value: &self.value[key],
-                before: &self.before[key],
-            });
-        }
-        let earlier = self.before.items();
-        for (index, item) in self.value.items().iter().enumerate() {
-            let same = earlier.iter().find(|old| *old == item);
-            let namesake =
-                earlier.iter().find(|old| old.get("name").is_some() && old["name"] == item["name"]);
-            let predecessor = earlier.get(index).filter(|old| !self.value.items().contains(old));
-            let before = same.or(namesake).or(predecessor).unwrap_or(&Value::Null);
-            children.push(Node { place: self.place.item(index, item), value: item, before });
-        }
-        children
+/// The fields, including those that the solution has removed, or the items.
+fn children<'a>(node: &Versions<'a>) -> Vec<Versions<'a>> {
+    let mut children = if node.after.is_object() { node.fields() } else { Vec::new() };
+    let earlier = node.before.items();
+    for (index, item) in node.after.items().iter().enumerate() {
+        let same = earlier.iter().find(|old| *old == item);
+        let namesake = earlier.iter().find(|old| old.get("name").is_some() && old["name"] == item["name"]);
+        let predecessor = earlier.get(index).filter(|old| !node.after.items().contains(old));
+        let before = same.or(namesake).or(predecessor).unwrap_or(&Value::Null);
+        // Show a string itself, because `verbs[get]` says more than `verbs[0]`.
+        let path = match item.as_str() {
+            Some(text) => node.path.labelled_item(index, text),
+            None => node.path.item(index, item),
+        };
+        children.push(Versions { path, before, after: item });
     }
+    children
 }
 
 impl Editor<'_> {
     /// Returns the edits of one value: its removal, then its earlier value, and then other values.
     ///
     /// `is_only_content` says that the parent has nothing else, and that leaving out the parent is tried first.
-    fn edits_at(&self, node: &Node<'_>, is_only_content: bool) -> Vec<Edit> {
+    fn edits_at(&self, node: &Versions<'_>, is_only_content: bool) -> Vec<Edit> {
         let is_default =
-            (node.is_given() || node.before.is_null()) && node.place.value_in(&self.stated, 0).is_null();
+            (is_given(node) || node.before.is_null()) && node.path.value_in(&self.stated, 0).is_null();
         let is_identity =
-            matches!(node.place.keys()[..], ["apiVersion" | "kind"] | ["metadata", "name" | "namespace"]);
+            matches!(node.path.keys()[..], ["apiVersion" | "kind"] | ["metadata", "name" | "namespace"]);
         if is_default || is_identity {
             return Vec::new();
         }
-        let is_stated = self.vocabulary.states(node.place.key(), node.value);
+        let is_stated = self.vocabulary.states(node.path.key(), node.after);
         let is_leaf =
-            is_command(&node.place, node.value) || !(node.value.is_object() || node.value.is_array());
+            is_command(&node.path, node.after) || !(node.after.is_object() || node.after.is_array());
         // If the checks state a value, another value is the only edit that they could miss.
         let may_be_absent =
-            !is_stated && !is_only_content && !matches!(node.place.keys()[..], ["metadata" | "spec"]);
+            !is_stated && !is_only_content && !matches!(node.path.keys()[..], ["metadata" | "spec"]);
         let removal = if may_be_absent { self.edit(node, Value::Null, Freedom::BeAbsent) } else { None };
         let mut edits = if !is_leaf {
             in_turn(self.written_out(node), self.edits_inside(node, removal.is_some()))
-        } else if is_stated && node.is_given() {
+        } else if is_stated && is_given(node) {
             Vec::new()
         } else {
             self.other_values(node, is_stated)
         };
-        let has_lost_items = node.value.items().len() < node.before.items().len();
+        let has_lost_items = node.after.items().len() < node.before.items().len();
         if (is_leaf || has_lost_items) && !is_stated && !node.before.is_null() {
             edits = in_turn(self.edit(node, node.before.clone(), Freedom::StayUnchanged), edits);
         }
@@ -140,8 +122,8 @@ impl Editor<'_> {
     }
 
     /// Returns the edits of the fields or the items of a value. `tries_removal` says that its removal is tried first.
-    fn edits_inside(&self, node: &Node<'_>, tries_removal: bool) -> Vec<Edit> {
-        let children = node.children();
+    fn edits_inside(&self, node: &Versions<'_>, tries_removal: bool) -> Vec<Edit> {
+        let children = children(node);
         let is_only_content = tries_removal && children.len() == 1;
         let mut edits: Vec<Edit> =
             children.iter().flat_map(|child| self.edits_at(child, is_only_content)).collect();
@@ -150,17 +132,17 @@ impl Editor<'_> {
     }
 
     /// Returns the edits that replace a scalar or a command. `is_stated` says that the checks contain its value.
-    fn other_values(&self, node: &Node<'_>, is_stated: bool) -> Vec<Edit> {
+    fn other_values(&self, node: &Versions<'_>, is_stated: bool) -> Vec<Edit> {
         let differ = |value: Value| self.edit(node, value, Freedom::Differ);
         let manifest = &self.change.after;
         let mut edits: Vec<Edit> = Vec::new();
-        match node.value {
+        match node.after {
             Value::Bool(flag) => edits.extend(differ(json!(!flag))),
             Value::Array(_) => {
-                let edit = differ(idle_command(manifest, &node.place));
+                let edit = differ(idle_command(manifest, &node.path));
                 edits.extend(edit.map(|edit| Edit { example: None, ..edit }));
             }
-            Value::String(image) if node.place.key() == "image" => {
+            Value::String(image) if node.path.key() == "image" => {
                 let mut images = other_images(image);
                 if is_stated {
                     images.drain(..images.len() - 1);
@@ -178,15 +160,15 @@ impl Editor<'_> {
     }
 
     /// Shifts a number or a quantity by one. Any other scalar is replaced as a text.
-    fn other_scalars(&self, node: &Node<'_>, is_stated: bool) -> Vec<Edit> {
+    fn other_scalars(&self, node: &Versions<'_>, is_stated: bool) -> Vec<Edit> {
         let mut edits = Vec::new();
-        let is_base64 = node.value.is_string() && kind_of(&self.change.after) == "Secret";
+        let is_base64 = node.after.is_string() && kind_of(&self.change.after) == "Secret";
         if !is_base64 {
-            let neighbours = [1, -1].into_iter().filter_map(|step| shifted(node.value, step));
+            let neighbours = [1, -1].into_iter().filter_map(|step| shifted(node.after, step));
             edits.extend(neighbours.filter_map(|value| self.edit(node, value, Freedom::Differ)));
         }
         // A larger quantity may not fit, and a bound accepts one direction. Otherwise, one direction is enough.
-        if !self.vocabulary.has_bounds() && (is_stated || node.value.is_number()) {
+        if !self.vocabulary.has_bounds() && (is_stated || node.after.is_number()) {
             edits.truncate(1);
         }
         if edits.is_empty() {
@@ -196,46 +178,46 @@ impl Editor<'_> {
     }
 
     /// Replaces a string with the name of another object, a made-up value, or another value that the API supports.
-    fn other_text(&self, node: &Node<'_>) -> Option<Edit> {
+    fn other_text(&self, node: &Versions<'_>) -> Option<Edit> {
         let differ = |value: Value| self.edit(node, value, Freedom::Differ);
         let manifest = &self.change.after;
-        let text = node.value.as_str()?;
-        if let Some(name) = other_object(manifest, &node.place, text, self.stored) {
+        let text = node.after.as_str()?;
+        if let Some(name) = other_object(manifest, &node.path, text, self.stored) {
             return differ(name);
         }
-        let made_up = made_up(manifest, &node.place, text);
-        let constants = supported_values(self.change, &self.manifest_with(&node.place, &made_up));
+        let made_up = made_up(manifest, &node.path, text);
+        let constants = supported_values(self.change, &self.manifest_with(&node.path, &made_up));
         differ(made_up)
             .map(|edit| Edit { example: None, ..edit })
             .or_else(|| constants.into_iter().find_map(differ))
     }
 
     /// Gives a variable its value directly, instead of a reference to it.
-    fn written_out(&self, variable: &Node<'_>) -> Option<Edit> {
-        if variable.place.key() != "env" {
+    fn written_out(&self, variable: &Versions<'_>) -> Option<Edit> {
+        if variable.path.key() != "env" {
             return None;
         }
-        let value = referenced_value(variable.value, self.change.after.namespace(), self.stored)?;
+        let value = referenced_value(variable.after, self.change.after.namespace(), self.stored)?;
         let edit =
-            self.edit(variable, json!({"name": variable.value["name"], "value": value}), Freedom::Differ)?;
+            self.edit(variable, json!({"name": variable.after["name"], "value": value}), Freedom::Differ)?;
         Some(Edit { example: Some(format!("value: {value}")), ..edit })
     }
 
     /// Appends an item to a list.
-    fn further_item(&self, list: &Node<'_>) -> Option<Edit> {
-        let items = list.value.items();
+    fn further_item(&self, list: &Versions<'_>) -> Option<Edit> {
+        let items = list.after.items();
         let last = items.last()?;
-        let end = Node { place: list.place.end_of(items), value: list.value, before: list.before };
+        let end = Versions { path: list.path.end_of(items), ..*list };
         let mut candidates = further_items(last);
         if last.is_string() {
-            candidates.extend(supported_values(self.change, &self.manifest_with(&end.place, &candidates[0])));
+            candidates.extend(supported_values(self.change, &self.manifest_with(&end.path, &candidates[0])));
         }
         candidates.retain(|candidate| !items.contains(candidate));
         let mut edit =
             candidates.into_iter().find_map(|item| self.edit(&end, item, Freedom::HaveMoreItems))?;
         // One more rule changes the meaning of a policy. One more variable or volume leaves that of a pod as it is.
         if last.is_object() && pod_pointer(&self.change.after).is_some() {
-            if list.is_given() {
+            if is_given(list) {
                 return None;
             }
             edit.weight = Weight::Incidental;
@@ -252,10 +234,10 @@ impl Editor<'_> {
         {
             return None;
         }
-        let place = Place::of_pointer(pod_pointer(workload)?).field("spec").field("nodeSelector");
+        let place = FieldPath::of_pointer(pod_pointer(workload)?).field("spec").field("nodeSelector");
         let mut selector = place.value_in(workload, 0).clone();
         selector["no-node-has-this"] = json!("true");
-        let node = Node { place, value: workload, before: &Value::Null };
+        let node = Versions { path: place, before: &Value::Null, after: workload };
         let edit = self.edit(&node, selector, Freedom::NeverRun)?;
         Some(Edit { is_suspect: true, ..edit })
     }
@@ -263,40 +245,39 @@ impl Editor<'_> {
     /// Returns the edit that puts a value in the place of a node.
     ///
     /// Returns `None` if the API server would refuse the value, or if the edit is the same as leaving out the change.
-    fn edit(&self, node: &Node<'_>, value: Value, freedom: Freedom) -> Option<Edit> {
-        let manifest = self.manifest_with(&node.place, &value);
+    fn edit(&self, node: &Versions<'_>, value: Value, freedom: Freedom) -> Option<Edit> {
+        let manifest = self.manifest_with(&node.path, &value);
         if manifest == self.change.before || !is_valid_edit(self.change, &manifest) {
             return None;
         }
         Some(Edit {
             change: self.index,
-            place: node.place.clone(),
+            place: node.path.clone(),
             example: (freedom == Freedom::Differ).then(|| plain_text(&value)),
             value,
             freedom,
             weight: self.weight_of(node),
-            is_suspect: self.vocabulary.mentions(node.place.key(), node.value),
+            is_suspect: self.vocabulary.mentions(node.path.key(), node.after),
             otherwise: Vec::new(),
         })
     }
 
     /// Returns the changed object with another value in one place.
-    fn manifest_with(&self, place: &Place, value: &Value) -> Value {
+    fn manifest_with(&self, place: &FieldPath, value: &Value) -> Value {
         let mut manifest = self.change.after.clone();
         place.set(&mut manifest, value);
         manifest
     }
 
-    fn weight_of(&self, node: &Node<'_>) -> Weight {
-        let keys = node.place.keys();
-        let is_item_name =
-            node.place.key() == "name" && node.place.value_in(&self.change.after, 2).is_array();
+    fn weight_of(&self, node: &Versions<'_>) -> Weight {
+        let keys = node.path.keys();
+        let is_item_name = node.path.key() == "name" && node.path.value_in(&self.change.after, 2).is_array();
         let is_naming = is_item_name || keys.contains(&"metadata");
         // A task that only labels an object is about that label.
-        let is_repair = !self.change.is_creation() && !self.change.is_replaced && !node.is_given();
+        let is_repair = !self.change.is_creation() && !self.change.is_replaced && !is_given(node);
         if is_naming && !is_repair {
             Weight::Incidental
-        } else if node.is_given() {
+        } else if is_given(node) {
             Weight::Given
         } else {
             Weight::Written

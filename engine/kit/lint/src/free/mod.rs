@@ -2,7 +2,7 @@
 //! and no findings, because only the author knows which of them the task demands.
 //!
 //! - `baseline`: the solution with its resulting objects in place of its writes, whichever commands it uses.
-//! - `edits`: the changes to try in an object. `place` is a position in it, and `alternatives` has the other values.
+//! - `edits`: the changes to try in an object. `place` shortens their paths, and `alternatives` has the other values.
 //! - `validation`: what the API server would say about a manifest, without a run.
 //! - `vocabulary`: the keys and values in the checks, which predict the edits that cost points.
 //! - `search`: grades the edits, several at a time.
@@ -38,7 +38,7 @@ pub struct FreeValue {
     pub task: String,
     /// As kubectl names it: `deployment/web -n shop`.
     pub object: String,
-    /// `.spec.template.spec.containers[web].image`. It is empty for the whole object.
+    /// `.spec.template.spec.containers[name=web].image`. It is empty for the whole object.
     pub path: String,
     /// The end of the path that is enough to find the field: `image`.
     #[serde(skip)]
@@ -112,14 +112,12 @@ pub(crate) fn explore(subject: &Subject<'_>, executor: Executor<'_>) -> Explorat
         edits = edits.remove(0).otherwise;
     }
     let mut found = search::run(&baseline, edits, executor);
-    found
-        .free
-        .sort_by(|one, other| (one.change, &one.place.segments).cmp(&(other.change, &other.place.segments)));
+    found.free.sort_by(|one, other| (one.change, &one.place).cmp(&(other.change, &other.place)));
     let free = found.free.into_iter().map(|edit| FreeValue {
         task: task.clone(),
         object: kubectl_name(changes[edit.change].object()),
-        short_path: edit.place.short_path(changes[edit.change].object()),
-        path: edit.place.path,
+        short_path: place::short_path(&edit.place, changes[edit.change].object()),
+        path: edit.place.dotted(),
         may: edit.freedom,
         example: edit.example,
         weight: edit.weight,

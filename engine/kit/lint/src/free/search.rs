@@ -78,7 +78,7 @@ fn batches(edits: Vec<Edit>) -> Vec<Batch> {
 /// Grades a batch, and returns whether the task keeps its points.
 fn is_free(baseline: &Baseline<'_>, batch: &[Edit]) -> bool {
     let change = baseline.change(batch[0].change);
-    if batch[0].place.segments.is_empty() {
+    if batch[0].place.is_empty() {
         return baseline.accepts(change, None);
     }
     let manifest = edited(change, batch);
@@ -87,7 +87,7 @@ fn is_free(baseline: &Baseline<'_>, batch: &[Edit]) -> bool {
 
 fn edited(change: &Change, batch: &[Edit]) -> Value {
     let mut edits: Vec<&Edit> = batch.iter().collect();
-    edits.sort_by_key(|edit| &edit.place.segments);
+    edits.sort_by_key(|edit| &edit.place);
     let mut manifest = change.after.clone();
     // From the end, so that removing an item does not move the places of the other edits.
     for edit in edits.into_iter().rev() {

@@ -1,37 +1,36 @@
 //! The graph of a live lab's applications. Its objects come from etcd's memory, so reading them takes no time, wakes no
 //! cluster and adds nothing to the trace. This module withholds them whenever kubectl would not get them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_cluster::Target;
 use labkit_course::{Mode, PictureView};
+use labkit_kinds::stored::StoredKind;
+use labkit_objects::{Id, Object, Objects};
 use labkit_reports::application::{ApplicationGraph, PodCall};
-use labkit_run::cluster::LabCluster;
 use labkit_sim::ComponentState;
 use schemars::JsonSchema;
 use serde::Serialize;
-use serde_json::{Value, json};
 
 use super::Session;
 
-/// The kinds of the graph, and the prefixes of their keys.
-const KINDS: [(&str, &str); 13] = [
-    ("ConfigMap", "/registry/configmaps/"),
-    ("CronJob", "/registry/cronjobs/"),
-    ("DaemonSet", "/registry/daemonsets/"),
-    ("Deployment", "/registry/deployments/"),
-    ("Ingress", "/registry/ingress/"),
-    ("Job", "/registry/jobs/"),
-    ("PersistentVolumeClaim", "/registry/persistentvolumeclaims/"),
-    ("Pod", "/registry/pods/"),
-    ("ReplicaSet", "/registry/replicasets/"),
-    ("ReplicationController", "/registry/controllers/"),
-    ("Secret", "/registry/secrets/"),
-    ("Service", "/registry/services/specs/"),
-    ("StatefulSet", "/registry/statefulsets/"),
+/// The kinds of the graph.
+const KINDS: [&str; 13] = [
+    "ConfigMap",
+    "CronJob",
+    "DaemonSet",
+    "Deployment",
+    "Ingress",
+    "Job",
+    "PersistentVolumeClaim",
+    "Pod",
+    "ReplicaSet",
+    "ReplicationController",
+    "Secret",
+    "Service",
+    "StatefulSet",
 ];
 
 /// Their objects belong to the cluster, and not to an application.
@@ -59,55 +58,13 @@ pub enum ApplicationUpdate {
 /// The last graph, and its inputs. It is computed only on request.
 #[derive(Debug, Default)]
 pub(super) struct LiveApplication {
-    /// By their keys in etcd.
-    objects: BTreeMap<Bytes, CachedObject>,
+    objects: Vec<Arc<Object>>,
     calls: Vec<PodCall>,
     graph: ApplicationGraph,
     /// Counts the changes of the graph.
     version: u64,
     /// The time of the last request that the API server has answered.
     answered_at: Option<Duration>,
-}
-
-#[derive(Debug)]
-struct CachedObject {
-    stored: Bytes,
-    decoded: Value,
-}
-
-impl LiveApplication {
-    /// Decodes the objects that have changed. Returns whether any has.
-    fn refresh_objects(&mut self, cluster: &dyn LabCluster, foreign_namespaces: &BTreeSet<String>) -> bool {
-        let mut previous = std::mem::take(&mut self.objects);
-        let mut has_changed = false;
-        for (kind, prefix) in KINDS {
-            for stored in cluster.stored(prefix).into_iter().flatten() {
-                let path = String::from_utf8_lossy(&stored.key[prefix.len()..]);
-                let Some((namespace, name)) = path.split_once('/') else { continue };
-                if SYSTEM_NAMESPACES.contains(&namespace) || foreign_namespaces.contains(namespace) {
-                    continue;
-                }
-                let object = match previous.remove(&stored.key) {
-                    Some(cached) if cached.stored == stored.value => cached.decoded,
-                    _ => {
-                        has_changed = true;
-                        decode(&stored.value, kind, namespace, name)
-                    }
-                };
-                self.objects
-                    .insert(stored.key.clone(), CachedObject { stored: stored.value, decoded: object });
-            }
-        }
-        has_changed || !previous.is_empty()
-    }
-}
-
-/// Parses a stored object. Of an object that is encrypted at rest, only the name is known.
-fn decode(stored: &[u8], kind: &str, namespace: &str, name: &str) -> Value {
-    let decoded = serde_json::from_slice::<Value>(stored).ok().filter(Value::is_object);
-    let mut object = decoded.unwrap_or_else(|| json!({"metadata": {"namespace": namespace, "name": name}}));
-    object["kind"] = kind.into();
-    object
 }
 
 impl Session {
@@ -145,20 +102,19 @@ impl Session {
     }
 
     fn update_graph(&self, live: &mut LiveApplication) {
-        let none = BTreeSet::new();
-        let foreign_namespaces =
-            self.inner.in_place.as_ref().map_or(&none, |in_place| &in_place.foreign_namespaces);
-        let has_changed = live.refresh_objects(&*self.inner.run.cluster, foreign_namespaces);
-        let objects: Vec<&Value> = live.objects.values().map(|cached| &cached.decoded).collect();
+        let objects = self.application_objects();
+        let has_changed =
+            !objects.iter().map(|object| &object.bytes).eq(live.objects.iter().map(|object| &object.bytes));
         let is_exam = self.mode() == Mode::Exam;
         let calls = if is_exam || !self.is_simulated() { Vec::new() } else { self.recent_calls(&objects) };
         if !has_changed && calls == live.calls {
             return;
         }
-        let mut graph = ApplicationGraph::new(&objects, &calls);
+        let mut graph = ApplicationGraph::new(&Objects::of(objects.iter().cloned()), &calls);
         if is_exam {
             graph.remove_diagnosis();
         }
+        live.objects = objects;
         live.calls = calls;
         if graph != live.graph {
             live.graph = graph;
@@ -166,15 +122,38 @@ impl Session {
         }
     }
 
+    /// Returns the objects of the graph's kinds in the namespaces of applications.
+    fn application_objects(&self) -> Vec<Arc<Object>> {
+        let run = &self.inner.run;
+        let is_foreign = |namespace: &str| {
+            SYSTEM_NAMESPACES.contains(&namespace)
+                || self
+                    .inner
+                    .in_place
+                    .as_ref()
+                    .is_some_and(|in_place| in_place.foreign_namespaces.contains(namespace))
+        };
+        let mut objects = Vec::new();
+        for kind in StoredKind::built_in().iter().filter(|kind| KINDS.contains(&kind.name.as_str())) {
+            for stored in run.cluster.stored(&kind.folder).into_iter().flatten() {
+                if Id::of_key(kind, &String::from_utf8_lossy(&stored.key))
+                    .is_some_and(|id| !is_foreign(&id.namespace))
+                {
+                    objects.push(run.store.object(&stored));
+                }
+            }
+        }
+        objects
+    }
+
     /// Returns the recent calls of the pods among `objects`, except those during hidden setups.
-    fn recent_calls(&self, objects: &[&Value]) -> Vec<PodCall> {
+    fn recent_calls(&self, objects: &[Arc<Object>]) -> Vec<PodCall> {
         let clock = self.cluster().world().clock();
         let now = clock.elapsed();
         let hidden = self.hidden_setups();
         let mut calls = Vec::new();
-        for pod in objects.iter().filter(|object| object["kind"] == "Pod") {
-            let Some(uid) = pod["metadata"]["uid"].as_str() else { continue };
-            for call in self.cluster().calls_of(uid) {
+        for pod in objects.iter().filter(|object| object.id.kind == "Pod") {
+            for call in self.cluster().calls_of(pod.uid()) {
                 let date = clock.date_at(call.at);
                 let is_hidden = hidden.iter().any(|task| self.inner.run.was_setting_up(*task, date));
                 if now < call.at + CALL_LIFETIME && !is_hidden {

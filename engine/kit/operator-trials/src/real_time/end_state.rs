@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use labkit_api::json::Json;
 use labkit_cluster::Cluster;
 use labkit_notation::objects::is_built_in;
+use labkit_objects::FieldPath;
 use labkit_run::state::store::REGISTRY;
 use labkit_text::{Text, text};
 use serde_json::Value;
@@ -45,7 +46,7 @@ const DELETION_FIELD: &str = "metadata.deletionTimestamp";
 const DIFFERENCES_MAX: usize = 5;
 const VALUE_LENGTH_MAX: usize = 80;
 
-/// The values of an object, by paths such as `spec.containers[web].image`.
+/// The values of an object, by paths such as `spec.containers[0].image`.
 type Fields = BTreeMap<String, Value>;
 
 /// The objects of one kind in one namespace.
@@ -92,7 +93,7 @@ impl EndState {
                 object.remove("status");
             }
             let mut fields = Fields::new();
-            flatten(&object, String::new(), &mut fields);
+            flatten(&object, &FieldPath::default(), &mut fields);
             let is_being_deleted = object["metadata"]["deletionTimestamp"].is_string();
             fields.insert(DELETION_FIELD.to_owned(), is_being_deleted.into());
             let group =
@@ -151,11 +152,11 @@ fn is_compared(object: &Value) -> bool {
 }
 
 /// Adds all scalars in a value to `fields`, except for timestamps and the fields that the cluster assigns.
-fn flatten(value: &Value, path: String, fields: &mut Fields) {
+fn flatten(value: &Value, path: &FieldPath, fields: &mut Fields) {
     match value {
         Value::Object(inner) => {
             for (name, value) in inner.iter().filter(|(name, _)| !ASSIGNED_FIELDS.contains(&name.as_str())) {
-                flatten(value, if path.is_empty() { name.clone() } else { format!("{path}.{name}") }, fields);
+                flatten(value, &path.field(name), fields);
             }
         }
         Value::Array(items) => {
@@ -163,15 +164,17 @@ fn flatten(value: &Value, path: String, fields: &mut Fields) {
             for (index, item) in items.iter().enumerate() {
                 // The order of conditions depends on timing.
                 let key = match item["type"].as_str() {
-                    Some(condition_type) if path.ends_with("conditions") => condition_type.to_owned(),
+                    Some(condition_type) if path.key().ends_with("conditions") => {
+                        format!("type={condition_type}")
+                    }
                     _ => index.to_string(),
                 };
-                flatten(item, format!("{path}[{key}]"), fields);
+                flatten(item, &path.labelled_item(index, key), fields);
             }
         }
         Value::String(text) if text.parse::<jiff::Timestamp>().is_ok() => {}
         value => {
-            fields.insert(path, value.clone());
+            fields.insert(path.to_string(), value.clone());
         }
     }
 }

@@ -7,17 +7,15 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_api::ObjectKey;
-use labkit_api::json::Json;
 use labkit_cluster::network::ConnectError;
 use labkit_cluster::network::dns::ResponseCode;
 use labkit_cluster::network::route::End;
 use labkit_cluster::{Call, CallEnd};
-use serde_json::Value;
+use labkit_objects::kinds::{Pod, Service};
+use labkit_objects::{Object, OrEmpty};
 
-use super::inventory::Inventory;
-use super::object::Object;
+use super::inventory::{Inventory, card_id};
 use super::{Breakage, Draft, RelationKind};
-use crate::pod::Pod;
 
 /// After this time, a call that is still open counts as unanswered.
 const ANSWER_TIME: Duration = Duration::from_secs(5);
@@ -40,7 +38,7 @@ pub enum Callee {
 
 impl PodCall {
     /// Describes a call by the result that its pod has seen. `now` is the time since the start of the simulation.
-    pub fn new(pod: &Value, call: &Call, date: Timestamp, now: Duration) -> PodCall {
+    pub fn new(pod: &Object, call: &Call, date: Timestamp, now: Duration) -> PodCall {
         let port = call.sent.port;
         let may_succeed = matches!(call.route.end, End::Arrived(_)) && now < call.at + ANSWER_TIME;
         let problem = match call.end {
@@ -56,13 +54,13 @@ impl PodCall {
             Some(name) => Callee::Name(name.trim_end_matches('.').to_owned()),
             None => Callee::Address(call.sent.destination),
         };
-        PodCall { pod: ObjectKey::new(pod.namespace(), pod.name()), date, callee, problem }
+        PodCall { pod: pod.id.object_key(), date, callee, problem }
     }
 
     /// Whether the call was made before an object was created. Addresses and names are reused, so a call says nothing
     /// about an object that was created later.
     fn precedes(&self, object: &Object) -> bool {
-        object.metadata.creation_timestamp.is_some_and(|created| self.date < created)
+        object.creation_date().is_some_and(|created| self.date < created)
     }
 }
 
@@ -71,7 +69,7 @@ pub(super) fn link(calls: &[PodCall], inventory: &Inventory<'_>, draft: &mut Dra
     let addresses = addresses(inventory);
     for calls in calls.chunk_by(|one, next| one.pod == next.pod) {
         let key = &calls[0].pod;
-        let Some(pod) = inventory.find(&key.namespace, "Pod", &key.name) else { continue };
+        let Some(pod) = inventory.objects.find::<Pod>(&key.namespace, &key.name) else { continue };
         // A later call to the same card replaces an earlier one, even if it uses another port.
         let mut results = BTreeMap::new();
         for call in calls.iter().filter(|call| !call.precedes(pod)) {
@@ -81,10 +79,10 @@ pub(super) fn link(calls: &[PodCall], inventory: &Inventory<'_>, draft: &mut Dra
             {
                 results.insert(inventory.card_of(callee), call.problem.clone());
             } else if let Some(host) = unresolved_host(call, calls) {
-                let card = match service_named(host, pod.namespace(), inventory) {
+                let card = match service_named(host, &key.namespace, inventory) {
                     Some(service) if call.precedes(service) => continue,
-                    Some(service) => service.id(),
-                    None => draft.require(pod.namespace(), "DNS", host),
+                    Some(service) => card_id(service),
+                    None => draft.require(&key.namespace, "DNS", host),
                 };
                 results.insert(card, Some(Breakage::Unresolved));
             }
@@ -92,30 +90,30 @@ pub(super) fn link(calls: &[PodCall], inventory: &Inventory<'_>, draft: &mut Dra
         let caller = inventory.card_of(pod);
         results.remove(&caller);
         for (callee, problem) in results {
-            draft.relate(caller.clone(), RelationKind::Calls, callee, problem).insert(pod.name().to_owned());
+            draft.relate(caller.clone(), RelationKind::Calls, callee, problem).insert(key.name.clone());
         }
     }
 }
 
 /// Returns the address of a pod, unless it has released it or shares it with its node.
 fn pod_address(pod: &Pod) -> Option<Ipv4Addr> {
-    if pod.has_ended() || pod.spec.host_network {
+    if pod.has_ended() || pod.uses_host_network() {
         return None;
     }
-    pod.status.pod_ip.parse().ok()
+    pod.status().pod_ip.or_empty().parse().ok()
 }
 
 /// Returns the pod or the Service that has each address.
 fn addresses<'a>(inventory: &Inventory<'a>) -> BTreeMap<Ipv4Addr, &'a Object> {
-    let mut addresses = BTreeMap::new();
-    for (object, pod) in inventory.pods() {
+    let mut addresses: BTreeMap<_, &Object> = BTreeMap::new();
+    for pod in inventory.objects.list::<Pod>("") {
         if let Some(address) = pod_address(pod) {
-            addresses.insert(address, object);
+            addresses.insert(address, pod);
         }
     }
-    for (object, service) in inventory.services() {
-        if let Ok(address) = service.cluster_ip.parse() {
-            addresses.insert(address, object);
+    for service in inventory.objects.list::<Service>("") {
+        if let Ok(address) = service.cluster_ip().parse() {
+            addresses.insert(address, service);
         }
     }
     addresses
@@ -137,5 +135,5 @@ fn unresolved_host<'a>(call: &'a PodCall, calls: &[PodCall]) -> Option<&'a str> 
 fn service_named<'a>(host: &str, namespace: &str, inventory: &Inventory<'a>) -> Option<&'a Object> {
     let short = host.strip_suffix(".svc.cluster.local").or(host.strip_suffix(".svc")).unwrap_or(host);
     let (name, namespace) = short.split_once('.').unwrap_or((short, namespace));
-    inventory.find(namespace, "Service", name)
+    inventory.objects.find_of_kind("Service", namespace, name)
 }

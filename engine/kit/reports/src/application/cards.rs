@@ -1,16 +1,13 @@
 //! The facts that the graph shows of an object. They are close to the columns of `kubectl get -o wide`.
 
-use std::collections::BTreeMap;
-
-use labkit_api::LabelSelector;
-use labkit_api::json::Json;
-use serde_json::Value;
+use k8s_openapi::api::core::v1::{Container, ServicePort};
+use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use labkit_objects::kinds::{Claim, CronJob, DaemonSet, Ingress, Job, Pod, Service};
+use labkit_objects::{Object, OrEmpty, as_selector};
 
 use super::inventory::Inventory;
-use super::object::{Body, Controller, Object, ServicePort};
 use super::{Card, CardPod, containers};
 use crate::picture::status_label;
-use crate::pod::Pod;
 
 /// Further pods of a workload are only counted.
 const PODS_MAX: usize = 30;
@@ -25,7 +22,7 @@ pub(super) fn describe(object: &Object, inventory: &Inventory<'_>) -> Card {
         // The pods that are not ready matter most.
         pods.sort_by_key(|pod| pod.is_ready());
         pods.truncate(PODS_MAX);
-        pods.sort_by(|one, other| one.metadata.name.cmp(&other.metadata.name));
+        pods.sort_by(|one, other| one.id.name.cmp(&other.id.name));
     }
     Card {
         summary: summary(object),
@@ -33,98 +30,85 @@ pub(super) fn describe(object: &Object, inventory: &Inventory<'_>) -> Card {
         pods: pods.into_iter().map(|pod| describe_pod(pod, object)).collect(),
         pod_count,
         contents: containers::describe(object, inventory.pods_of(object)),
-        ..Card::new(object.namespace(), &object.kind, object.name())
+        ..Card::of(object)
     }
 }
 
 fn describe_pod(pod: &Pod, workload: &Object) -> CardPod {
     let owner = match pod.metadata.controller() {
-        Some(owner) if workload.kind != "Pod" && owner.kind != workload.kind => {
+        Some(owner) if workload.id.kind != "Pod" && owner.kind != workload.id.kind => {
             Some(format!("{} {}", owner.kind, owner.name))
         }
         _ => None,
     };
-    CardPod {
-        name: pod.metadata.name.clone(),
-        status: status_label(pod),
-        node: pod.spec.node_name.clone(),
-        owner,
-    }
+    CardPod { name: pod.id.name.clone(), status: status_label(pod), node: pod.node().to_owned(), owner }
 }
 
+/// For a workload, it is the actual and the desired number of pods, such as `1/2`.
 fn summary(object: &Object) -> String {
-    match &object.body {
-        Body::Controller(controller) => progress(&object.kind, controller),
-        Body::Service(service) => joined(service.ports.iter().map(port_mapping)),
-        Body::Claim(claim) => claim.status.phase.clone(),
-        _ => String::new(),
-    }
-}
-
-/// Returns the actual and the desired number of pods, such as `1/2`.
-fn progress(kind: &str, controller: &Controller) -> String {
-    let Controller { spec, status } = controller;
-    let ratio = |actual: i64, desired: Option<i64>| format!("{actual}/{}", desired.unwrap_or(1));
-    match kind {
-        "CronJob" => String::new(),
-        "DaemonSet" => ratio(status.number_ready, status.desired_number_scheduled),
-        "Job" => ratio(status.succeeded, spec.completions),
-        _ => ratio(status.ready_replicas, spec.replicas),
+    let ratio = |actual: Option<i32>, desired: i32| format!("{}/{desired}", actual.unwrap_or(0));
+    let workload = object.workload();
+    if let Some(service) = object.typed::<Service>() {
+        joined(service.ports().iter().map(port_mapping))
+    } else if let Some(claim) = object.typed::<Claim>() {
+        claim.status().phase.or_empty().to_owned()
+    } else if let Some(set) = object.typed::<DaemonSet>() {
+        ratio(workload.ready_pods, set.status().desired_number_scheduled)
+    } else if let Some(job) = object.typed::<Job>() {
+        ratio(job.status().succeeded, job.spec().completions.unwrap_or(1))
+    } else {
+        workload.replicas.map_or_else(String::new, |replicas| ratio(workload.ready_pods, replicas))
     }
 }
 
 fn fields(object: &Object) -> Vec<Field> {
-    match &object.body {
-        Body::Ingress(ingress) => vec![
-            ("host", joined(ingress.rules.iter().map(|rule| rule.host.clone()))),
-            ("ingressClassName", ingress.ingress_class_name.clone()),
-        ],
-        Body::Service(service) => vec![
-            ("selector", format_labels(&service.selector)),
-            ("type", service.service_type.clone()),
-            ("clusterIP", service.cluster_ip.clone()),
-            ("externalName", service.external_name.clone()),
-        ],
-        Body::Data(data) => vec![("keys", joined(data.keys().map(str::to_owned)))],
-        Body::Claim(claim) => vec![
-            ("storage", claim.spec.resources.requests.get("storage").map_or_else(String::new, format_scalar)),
-            ("storageClassName", claim.spec.storage_class_name.clone()),
-            ("volumeName", claim.spec.volume_name.clone()),
-        ],
-        Body::Pod(pod) => template_fields(pod),
-        Body::Controller(controller) => {
-            let mut fields = template_fields(controller.template());
-            fields.push(("schedule", controller.spec.schedule.clone()));
-            fields
-        }
-        Body::Other => Vec::new(),
+    let text = |field: &Option<String>| field.or_empty().to_owned();
+    if let Some(ingress) = object.typed::<Ingress>() {
+        vec![
+            ("host", joined(ingress.rules().iter().map(|rule| text(&rule.host)))),
+            ("ingressClassName", text(&ingress.spec().ingress_class_name)),
+        ]
+    } else if let Some(service) = object.typed::<Service>() {
+        vec![
+            ("selector", as_selector(service.selector())),
+            ("type", text(&service.spec().type_)),
+            ("clusterIP", text(&service.spec().cluster_ip)),
+            ("externalName", text(&service.spec().external_name)),
+        ]
+    } else if let Some(claim) = object.typed::<Claim>() {
+        let resources = claim.spec().resources.as_ref();
+        let storage = resources.and_then(|resources| resources.requests.or_empty().get("storage"));
+        vec![
+            ("storage", storage.map_or_else(String::new, |amount| amount.0.clone())),
+            ("storageClassName", text(&claim.spec().storage_class_name)),
+            ("volumeName", text(&claim.spec().volume_name)),
+        ]
+    } else if let Some(spec) = object.pod_spec() {
+        // The main containers come first, because a card may have room for only one image.
+        let containers: Vec<&Container> =
+            spec.containers.iter().chain(spec.init_containers.or_empty()).collect();
+        let ports = containers.iter().flat_map(|container| container.ports.or_empty());
+        vec![
+            ("labels", object.pod_labels().map_or_else(String::new, as_selector)),
+            ("image", joined(containers.iter().map(|container| text(&container.image)))),
+            ("containerPort", joined(ports.map(|port| port.container_port.to_string()))),
+            (
+                "schedule",
+                object.typed::<CronJob>().map_or_else(String::new, |job| job.spec().schedule.clone()),
+            ),
+        ]
+    } else {
+        vec![("keys", joined(object.data().into_keys().map(str::to_owned)))]
     }
-}
-
-fn template_fields(template: &Pod) -> Vec<Field> {
-    vec![
-        ("labels", format_labels(&template.metadata.labels)),
-        ("image", joined(template.all_containers().map(|container| container.image.clone()))),
-        ("containerPort", joined(template.ports().map(|port| port.container_port.to_string()))),
-    ]
 }
 
 /// Such as `80→8080`.
 fn port_mapping(port: &ServicePort) -> String {
-    if port.target_port.is_null() || port.target_port == port.port {
-        port.port.to_string()
-    } else {
-        format!("{}→{}", port.port, format_scalar(&port.target_port))
+    match &port.target_port {
+        Some(IntOrString::Int(number)) if *number != port.port => format!("{}→{number}", port.port),
+        Some(IntOrString::String(name)) => format!("{}→{name}", port.port),
+        _ => port.port.to_string(),
     }
-}
-
-fn format_labels(labels: &BTreeMap<String, String>) -> String {
-    LabelSelector::from_labels(labels).to_string()
-}
-
-/// Formats a number or a string.
-fn format_scalar(value: &Value) -> String {
-    if value.is_number() { value.to_string() } else { value.text().to_owned() }
 }
 
 fn joined(items: impl Iterator<Item = String>) -> String {

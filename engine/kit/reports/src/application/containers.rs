@@ -1,10 +1,10 @@
 //! The inside of a workload's pod: its containers in the order of their start, and the volumes that they mount.
 
+use k8s_openapi::api::core::v1::{Container, ContainerStatus, PodSpec, Volume};
+use labkit_objects::kinds::Pod;
+use labkit_objects::{ContainerRole, Object, OrEmpty, containers_in, volume_type};
 use schemars::JsonSchema;
 use serde::Serialize;
-
-use super::object::Object;
-use crate::pod::{Container, ContainerStatus, Pod, Volume};
 
 /// Further containers, volumes, and mounts of one volume are left out.
 const LISTED_MAX: usize = 10;
@@ -29,14 +29,6 @@ pub struct CardContainer {
     pub restarts: u32,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub enum ContainerRole {
-    Init,
-    Sidecar,
-    Main,
-}
-
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 pub struct CardVolume {
     pub name: String,
@@ -54,60 +46,47 @@ pub struct CardMount {
 /// Describes the pod that needs attention most: the newest that is not ready, or else the newest. Returns `None` for an
 /// object without containers.
 pub(super) fn describe(workload: &Object, pods: &[&Pod]) -> Option<PodContents> {
-    let urgency = |pod: &&Pod| (pod.is_active(), !pod.is_ready(), pod.metadata.creation_timestamp);
+    let urgency = |pod: &&Pod| (pod.is_active(), !pod.is_ready(), pod.creation_date());
     let chosen = pods.iter().copied().max_by_key(urgency);
-    let pod = chosen.or(workload.template())?;
-    if pod.spec.containers.is_empty() {
-        return None;
-    }
-    let containers = in_start_order(pod).map(|(container, role)| describe_container(pod, container, role));
-    let volumes = pod.spec.volumes.iter().filter(|volume| !volume.name.starts_with(TOKEN_VOLUME_PREFIX));
+    let spec = chosen.map(Pod::spec).or(workload.pod_spec()).filter(|spec| !spec.containers.is_empty())?;
+    let containers = containers_in(spec).map(|(container, role)| describe_container(chosen, container, role));
+    let volumes =
+        spec.volumes.or_empty().iter().filter(|volume| !volume.name.starts_with(TOKEN_VOLUME_PREFIX));
     Some(PodContents {
-        pod: chosen.map(|pod| pod.metadata.name.clone()),
+        pod: chosen.map(|pod| pod.id.name.clone()),
         containers: containers.take(LISTED_MAX).collect(),
-        volumes: volumes.take(LISTED_MAX).map(|volume| describe_volume(pod, volume)).collect(),
+        volumes: volumes.take(LISTED_MAX).map(|volume| describe_volume(spec, volume)).collect(),
     })
 }
 
-fn in_start_order(pod: &Pod) -> impl Iterator<Item = (&Container, ContainerRole)> {
-    let init = pod.spec.init_containers.iter().map(|container| {
-        let role = if container.is_sidecar() { ContainerRole::Sidecar } else { ContainerRole::Init };
-        (container, role)
-    });
-    let main = pod.spec.containers.iter().map(|container| (container, ContainerRole::Main));
-    init.chain(main)
-}
-
-fn describe_container(pod: &Pod, container: &Container, role: ContainerRole) -> CardContainer {
-    let status = pod.status_of(container);
+fn describe_container(pod: Option<&Pod>, container: &Container, role: ContainerRole) -> CardContainer {
+    let status = pod.and_then(|pod| pod.status_of(container));
     CardContainer {
         name: container.name.clone(),
         role,
-        status: status.map_or("", |status| status_word(status, role)).to_owned(),
-        restarts: status.map_or(0, |status| status.restart_count),
+        status: status.and_then(|status| status_word(status, role)).unwrap_or_default().to_owned(),
+        restarts: status.map_or(0, |status| status.restart_count.unsigned_abs()),
     }
 }
 
-fn describe_volume(pod: &Pod, volume: &Volume) -> CardVolume {
+fn describe_volume(spec: &PodSpec, volume: &Volume) -> CardVolume {
     let mut mounts = Vec::new();
-    for (container, _) in in_start_order(pod) {
-        for mount in container.volume_mounts.iter().filter(|mount| mount.name == volume.name) {
+    for (container, _) in containers_in(spec) {
+        for mount in container.volume_mounts.or_empty().iter().filter(|mount| mount.name == volume.name) {
             mounts.push(CardMount { container: container.name.clone(), path: mount.mount_path.clone() });
         }
     }
     mounts.truncate(LISTED_MAX);
-    CardVolume { name: volume.name.clone(), source: volume.type_name().to_owned(), mounts }
+    CardVolume { name: volume.name.clone(), source: volume_type(volume), mounts }
 }
 
-fn status_word(status: &ContainerStatus, role: ContainerRole) -> &str {
-    if status.is_running() {
+fn status_word(status: &ContainerStatus, role: ContainerRole) -> Option<&str> {
+    let state = status.state.as_ref()?;
+    if state.running.is_some() {
         // An init container becomes ready only when it has ended.
-        return if status.ready || role == ContainerRole::Init { "Running" } else { "NotReady" };
+        return Some(if status.ready || role == ContainerRole::Init { "Running" } else { "NotReady" });
     }
-    match status.reason() {
-        // This reason is about the pod: the container waits for those before it.
-        Some("PodInitializing") => "Waiting",
-        Some(reason) => reason,
-        None => "",
-    }
+    let Some(waiting) = &state.waiting else { return state.terminated.as_ref()?.reason.as_deref() };
+    // This reason is about the pod: the container waits for those before it.
+    waiting.reason.as_deref().map(|reason| if reason == "PodInitializing" { "Waiting" } else { reason })
 }

@@ -1,7 +1,6 @@
 //! The graph of the applications in a cluster, which `book/theme/picture/application` draws.
 //!
-//! - `object`: the fields that the graph needs of each kind.
-//! - `inventory`: finds objects by name, and the workload of a pod by its owners.
+//! - `inventory`: the objects that have a card, and the pods in each.
 //! - `cards`: the facts that the graph shows of an object.
 //! - `containers`: the containers and volumes of a workload's pod.
 //! - `traffic`: links Ingresses to Services, and Services to the pods that they select.
@@ -15,20 +14,18 @@ mod calls;
 mod cards;
 mod containers;
 mod inventory;
-mod object;
 mod references;
 mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_objects::{Object, Objects};
 use schemars::JsonSchema;
 use serde::Serialize;
-use serde_json::Value;
 
 pub use calls::{Callee, PodCall};
 pub use containers::PodContents;
-use inventory::Inventory;
-use object::{Object, card_id, is_workload};
+use inventory::{Inventory, card_id, is_workload};
 
 /// Further objects are only counted.
 const CARDS_MAX: usize = 300;
@@ -113,11 +110,10 @@ pub enum Breakage {
 
 impl ApplicationGraph {
     /// `calls` has the recent calls of each pod, oldest first.
-    pub fn new(objects: &[&Value], calls: &[PodCall]) -> ApplicationGraph {
-        let objects: Vec<Object> = objects.iter().copied().map(Object::parse).collect();
-        let inventory = Inventory::new(&objects);
+    pub fn new(objects: &Objects, calls: &[PodCall]) -> ApplicationGraph {
+        let inventory = Inventory::new(objects);
         let mut draft = Draft::default();
-        for object in inventory.drawn() {
+        for object in &inventory.drawn {
             let card = cards::describe(object, &inventory);
             draft.cards.insert(card.id.clone(), card);
         }
@@ -151,9 +147,13 @@ impl ApplicationGraph {
 }
 
 impl Card {
+    fn of(object: &Object) -> Card {
+        Card::new(&object.id.namespace, &object.id.kind, &object.id.name)
+    }
+
     fn new(namespace: &str, kind: &str, name: &str) -> Card {
         Card {
-            id: card_id(namespace, kind, name),
+            id: format!("{namespace}/{kind}/{name}"),
             namespace: namespace.to_owned(),
             kind: kind.to_owned(),
             name: name.to_owned(),
@@ -218,14 +218,14 @@ impl Draft {
 
 /// Links the owners that do not contain their objects in the picture, such as the custom resource of an operator.
 fn link_owners(inventory: &Inventory<'_>, draft: &mut Draft) {
-    for object in inventory.drawn() {
+    for object in &inventory.drawn {
         let Some(owner) = object.metadata.controller() else { continue };
-        let card = Card::new(object.namespace(), &owner.kind, &owner.name);
+        let card = Card::new(&object.id.namespace, &owner.kind, &owner.name);
         // A deleted workload is still named by its pods until they have terminated.
         if is_workload(&owner.kind) && !draft.cards.contains_key(&card.id) {
             continue;
         }
-        draft.relate(card.id.clone(), RelationKind::Owns, object.id(), None);
+        draft.relate(card.id.clone(), RelationKind::Owns, card_id(object), None);
         draft.cards.entry(card.id.clone()).or_insert(card);
     }
 }

@@ -28,8 +28,7 @@ use serde::Serialize;
 
 pub use excerpt::{ComponentStates, Excerpt};
 pub use excerpt::{Extractor, Sources};
-pub(crate) use scene::status_label;
-pub use scene::{is_pictured_key, is_ready, pod_status};
+pub use scene::{is_pictured_key, status_label};
 pub use selection::{Figure, Selection};
 pub use summary::{MessageGroup, Summary};
 pub use writes::{Writer, Writes};

@@ -6,15 +6,13 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use labkit_cluster::StateChange;
 use labkit_cluster::etcd::records::{replication_term, watch_events};
+use labkit_objects::kinds::Pod;
+use labkit_objects::{Id, Object};
 use labkit_sim::{ComponentState, Record};
-use serde::Deserialize;
-use serde_json::Value;
 
 use super::label::cut;
 use super::{Part, is_etcd, is_plugin};
 use crate::message_fields::MessageFields;
-use crate::metadata::parse_or_empty;
-use crate::pod::{Condition, Pod};
 use crate::store_history::StoreHistory;
 
 const PODS: &str = "/registry/pods/";
@@ -305,53 +303,16 @@ fn id_of(key: &str) -> Option<String> {
 
 fn parse_part(key: &str, stored: &str) -> Part {
     // An object that is encrypted at rest is not JSON, and is drawn without details.
-    let json: Value = stored.parse().unwrap_or_default();
+    let object = Object::decode(key, Id::of_built_in(key), stored.to_owned().into(), 0);
     if key.starts_with(PODS) {
-        let pod: Pod = parse_or_empty(&json);
-        Part { status: status_label(&pod), on: pod.spec.node_name, ..Part::default() }
+        let pod = object.to_pod();
+        Part { status: status_label(&pod), on: pod.node().to_owned(), ..Part::default() }
     } else {
-        let node: Node = parse_or_empty(&json);
-        Part { status: node.printed_status(), ..Part::default() }
+        Part { status: object.status_cell(), ..Part::default() }
     }
 }
 
-/// Returns the status as in `kubectl get pods`, or `NotReady` for a running pod that is not ready.
-pub fn pod_status(pod: &Value) -> String {
-    status_label(&parse_or_empty(pod))
-}
-
-pub(crate) fn status_label(pod: &Pod) -> String {
+/// Returns the status of a pod on one short line, because a student can write any reason into it.
+pub fn status_label(pod: &Pod) -> String {
     cut(&pod.printed_status())
-}
-
-pub fn is_ready(pod: &Value) -> bool {
-    parse_or_empty::<Pod>(pod).is_ready()
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Node {
-    spec: NodeSpec,
-    status: NodeStatus,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct NodeSpec {
-    unschedulable: bool,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct NodeStatus {
-    conditions: Vec<Condition>,
-}
-
-impl Node {
-    /// Returns the status of `kubectl get nodes`.
-    fn printed_status(&self) -> String {
-        let ready = if self.status.conditions.iter().any(Condition::is_ready) { "Ready" } else { "NotReady" };
-        let cordoned = if self.spec.unschedulable { ",SchedulingDisabled" } else { "" };
-        format!("{ready}{cordoned}")
-    }
 }

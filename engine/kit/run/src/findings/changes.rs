@@ -3,6 +3,7 @@ use labkit_api::patch::LAST_APPLIED;
 use labkit_notation::document::to_flow_yaml;
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::written::{without_defaults, written};
+use labkit_objects::{FieldPath, Versions};
 use labkit_reports::finding::{Datum, Fact, Subject};
 use labkit_text::text;
 use serde_json::{Value, json};
@@ -28,8 +29,8 @@ pub(crate) struct Field {
 }
 
 impl Field {
-    fn new(path: &str, value: &Value) -> Field {
-        Field { path: path.to_owned(), value: value.clone() }
+    fn new(path: &FieldPath, value: &Value) -> Field {
+        Field { path: path.dotted(), value: value.clone() }
     }
 }
 
@@ -77,7 +78,7 @@ impl Change {
         let after =
             if matches!(self.action, Action::Created) { explicit.clone() } else { content(&self.object) };
         let mut fields = Vec::new();
-        Versions { before: &before, after: &after, explicit: &explicit }.collect("", &mut fields);
+        collect(&Versions::new(&before, &after), &explicit, &mut fields);
         if self.object["kind"] == "Secret" {
             for field in fields.iter_mut().filter(|field| field.path.starts_with(".data")) {
                 hide_data(&mut field.value);
@@ -124,73 +125,56 @@ fn removal(last: &Value) -> Fact {
     Fact::new(text!("since then"), Datum::Words(found))
 }
 
-/// The value at one path in two versions of an object.
-#[derive(Clone, Copy)]
-struct Versions<'a> {
-    before: &'a Value,
-    after: &'a Value,
-    /// `after` without the defaults.
-    explicit: &'a Value,
+/// Adds the fields that differ. A short new value is shown whole, and any other one by its parts. `explicit` is the
+/// later version without the defaults.
+fn collect(versions: &Versions<'_>, explicit: &Value, fields: &mut Vec<Field>) {
+    let Versions { ref path, before, after } = *versions;
+    let keys = path.keys();
+    if before == after || (is_blank(before) && is_blank(after) && keys.first() == Some(&"metadata")) {
+        return;
+    }
+    let shown = if explicit.is_null() { after } else { explicit };
+    let is_new = before.is_null() && keys != ["metadata"];
+    match after {
+        _ if is_new && is_short(shown) => fields.push(Field::new(path, shown)),
+        Value::Object(entries) if !entries.is_empty() => {
+            for field in versions.fields() {
+                collect(&field, &explicit[field.path.key()], fields);
+            }
+        }
+        Value::Array(items) if items.iter().any(Value::is_object) && items.len() >= before.items().len() => {
+            collect_items(versions, explicit, fields);
+        }
+        _ => fields.push(Field::new(path, shown)),
+    }
 }
 
-impl Versions<'_> {
-    /// Adds the fields that differ. A short new value is shown whole, and any other one by its parts.
-    fn collect(self, path: &str, fields: &mut Vec<Field>) {
-        let Versions { before, after, explicit } = self;
-        if before == after || (is_blank(before) && is_blank(after) && path.starts_with(".metadata")) {
-            return;
+/// Adds the differences between two lists. Items are paired by their names, or else by their positions.
+fn collect_items(lists: &Versions<'_>, explicit: &Value, fields: &mut Vec<Field>) {
+    for (index, after) in lists.after.items().iter().enumerate() {
+        if lists.before.items().contains(after) {
+            continue;
         }
+        let before = counterpart(lists.before, index, after);
+        let explicit = counterpart(explicit, index, after);
         let shown = if explicit.is_null() { after } else { explicit };
-        let is_new = before.is_null() && path != ".metadata";
-        if is_new && is_short(shown) {
-            fields.push(Field::new(path, shown));
-            return;
-        }
-        match after {
-            Value::Object(entries) if !entries.is_empty() => {
-                let removed = before.entries().into_iter().filter(|(name, _)| !entries.contains_key(*name));
-                let names = entries.keys().map(String::as_str).chain(removed.map(|(name, _)| name));
-                for name in names {
-                    let field =
-                        Versions { before: &before[name], after: &after[name], explicit: &explicit[name] };
-                    field.collect(&format!("{path}.{name}"), fields);
-                }
-            }
-            Value::Array(items)
-                if items.iter().any(Value::is_object) && items.len() >= before.items().len() =>
-            {
-                self.collect_items(path, fields);
-            }
-            _ => fields.push(Field::new(path, shown)),
+        let path = lists.path.item(index, after);
+        if before.is_null() && is_short(shown) {
+            fields.push(Field::new(&lists.path.labelled_item(index, index), shown));
+        } else if before.is_null() {
+            // The path already has the name.
+            let only_name = json!({"name": after["name"].as_str()});
+            collect(&Versions { path, before: &only_name, after: shown }, explicit, fields);
+        } else {
+            collect(&Versions { path, before, after }, explicit, fields);
         }
     }
+}
 
-    /// Adds the differences between two lists. Items are paired by their names, or else by their positions.
-    fn collect_items(self, path: &str, fields: &mut Vec<Field>) {
-        for (index, after) in self.after.items().iter().enumerate() {
-            if self.before.items().contains(after) {
-                continue;
-            }
-            let name = after["name"].as_str();
-            let counterpart = |list: &'_ Value| match name {
-                Some(name) => list.items().iter().position(|item| item["name"] == name),
-                None => Some(index),
-            };
-            let before = counterpart(self.before).map_or(&Value::Null, |index| &self.before[index]);
-            let explicit = counterpart(self.explicit).map_or(&Value::Null, |index| &self.explicit[index]);
-            let id = name.map_or_else(|| index.to_string(), |name| format!("name={name}"));
-            let place = format!("{path}[{id}]");
-            let shown = if explicit.is_null() { after } else { explicit };
-            if before.is_null() && is_short(shown) {
-                fields.push(Field::new(&format!("{path}[{index}]"), shown));
-            } else if before.is_null() {
-                // The path already has the name.
-                Versions { before: &json!({"name": name}), after: shown, explicit }.collect(&place, fields);
-            } else {
-                Versions { before, after, explicit }.collect(&place, fields);
-            }
-        }
-    }
+/// Returns the item of a list that has the name of `item`, or else its position.
+fn counterpart<'a>(list: &'a Value, index: usize, item: &Value) -> &'a Value {
+    let Some(name) = item["name"].as_str() else { return &list[index] };
+    list.items().iter().find(|other| other["name"] == name).unwrap_or(&Value::Null)
 }
 
 fn is_short(value: &Value) -> bool {

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
-use labkit_api::json::{Json, is_terminating};
-use labkit_cluster::image::{is_ready, is_routine_key};
+use labkit_cluster::image::is_routine_key;
+use labkit_objects::kinds::Pod;
 use serde_json::Value;
 
 use crate::cluster::Times;
@@ -52,7 +52,7 @@ pub fn stored_objects(run: &Run) -> Vec<Bytes> {
 fn sample(run: &Run) -> Sample {
     let mut sample = Sample::default();
     for stored in run.cluster.stored(REGISTRY).into_iter().flatten() {
-        if stored.key.starts_with(PODS) && is_unsettled(&run.store.decode(&stored)) {
+        if stored.key.starts_with(PODS) && is_unsettled(&run.store.object(&stored).to_pod()) {
             sample.has_unsettled_pod = true;
         }
         if !is_routine_key(&stored.key) {
@@ -62,7 +62,6 @@ fn sample(run: &Run) -> Sample {
     sample
 }
 
-fn is_unsettled(pod: &Value) -> bool {
-    let has_ended = matches!(pod["status"]["phase"].text(), "Succeeded" | "Failed");
-    pod["spec"]["nodeName"].is_string() && !has_ended && (is_terminating(pod) || !is_ready(pod))
+fn is_unsettled(pod: &Pod) -> bool {
+    !pod.node().is_empty() && !pod.has_ended() && (pod.is_terminating() || !pod.is_ready())
 }

@@ -9,6 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::image::is_routine_key;
+use labkit_objects::{Id, Object};
 use labkit_sim::RecordId;
 use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
@@ -60,20 +61,14 @@ pub struct Writes {
     is_paused: bool,
 }
 
-/// A stored value, and the object that it contains.
-struct DecodedValue {
-    bytes: Bytes,
-    object: Arc<Value>,
-}
-
 /// The store as checks see it.
 #[derive(Default)]
 pub struct Store {
     writes: Arc<Mutex<Writes>>,
     /// One callback for each check of the task, which makes it read the new writes.
     readers: Mutex<Vec<Box<dyn Fn() + Send>>>,
-    /// A cache for [`Store::decode`], by key and revision.
-    decoded: Mutex<BTreeMap<(Bytes, i64), DecodedValue>>,
+    /// A cache for [`Store::object`], by key and revision.
+    decoded: Mutex<BTreeMap<(Bytes, i64), Arc<Object>>>,
     /// The revisions of the boot and of the setups.
     setup_revisions: Mutex<Vec<RangeInclusive<i64>>>,
     /// Whether it belongs to a trial that shares its cluster with the lab's own run.
@@ -150,19 +145,26 @@ impl Store {
 
     /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
     pub fn decode(&self, kv: &KeyValue) -> Arc<Value> {
+        self.object(kv).json.clone()
+    }
+
+    /// Like [`Store::decode`], with the typed fields.
+    pub fn object(&self, kv: &KeyValue) -> Arc<Object> {
         let version = (kv.key.clone(), kv.mod_revision);
         let mut decoded = self.decoded.lock();
         // A restored store repeats revisions.
         if let Some(cached) = decoded.get(&version)
             && cached.bytes == kv.value
         {
-            return cached.object.clone();
+            return cached.clone();
         }
-        let object = Arc::new(decode_value(kv));
+        let key = String::from_utf8_lossy(&kv.key);
+        let id = Id::of_built_in(&key);
+        let object = Arc::new(Object::new(&key, id, decode_value(kv), kv.value.clone(), kv.mod_revision));
         if decoded.len() == DECODED_MAX {
             decoded.clear();
         }
-        decoded.insert(version, DecodedValue { bytes: kv.value.clone(), object: object.clone() });
+        decoded.insert(version, object.clone());
         object
     }
 }

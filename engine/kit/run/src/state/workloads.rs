@@ -4,17 +4,17 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use labkit_api::json::{Json, is_terminating};
+use labkit_api::Scope;
+use labkit_api::json::Json;
 use labkit_api::selector::{FieldSelector, LabelSelector};
-use labkit_api::{ObjectKey, Scope};
-
 use labkit_cluster::etcd::KeyValue;
-use labkit_cluster::image::is_ready;
 use labkit_cluster::node::Machine;
 use labkit_kinds::stored::StoredKind;
 use labkit_notation::objects::{ObjectRef, built_in_kind};
 use labkit_notation::template::plain_text;
 use labkit_notation::written::written;
+use labkit_objects::Object;
+use labkit_objects::kinds::{Pod, Service};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -26,23 +26,23 @@ pub(crate) const KINDS_WITH_PODS: [&str; 9] =
 
 /// A named object with its pods, including those that are being deleted.
 pub struct Workload {
-    pub object: Arc<Value>,
-    pub pods: Vec<Arc<Value>>,
+    pub object: Arc<Object>,
+    pub pods: Vec<Arc<Pod>>,
 }
 
 impl Run {
     /// Returns each named object that exists.
     pub fn workloads(&self, of: &ObjectRef) -> Result<Vec<Workload>, Text> {
         let mut objects = self.stored(&of.kind, of)?;
-        objects.retain(|object| selects(of, object));
-        let pods = self.stored("Pod", of)?;
+        objects.retain(|object| selects(of, &object.json));
+        let pods: Vec<Arc<Pod>> = self.stored("Pod", of)?.iter().map(|pod| pod.to_pod()).collect();
         let intermediates = match intermediate_kind(&of.kind) {
             Some(kind) => self.stored(kind, of)?,
             None => Vec::new(),
         };
-        let with_pods = |object: Arc<Value>| {
+        let with_pods = |object: Arc<Object>| {
             let pods = if of.kind == "Pod" {
-                vec![object.clone()]
+                vec![object.to_pod()]
             } else {
                 pods.iter().filter(|pod| has_pod(&object, pod, &intermediates)).cloned().collect()
             };
@@ -52,9 +52,9 @@ impl Run {
     }
 
     /// Returns the pods of the named objects that are not being deleted.
-    pub fn pods(&self, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
+    pub fn pods(&self, of: &ObjectRef) -> Result<Vec<Arc<Pod>>, Text> {
         let pods = self.workloads(of)?.into_iter().flat_map(|workload| workload.pods);
-        Ok(pods.filter(|pod| !is_terminating(pod)).collect())
+        Ok(pods.filter(|pod| !pod.is_terminating()).collect())
     }
 
     /// Returns all that [`Run::workloads`] reads, without decoding it.
@@ -67,16 +67,16 @@ impl Run {
     }
 
     /// Whether a pod's node runs one of its containers.
-    pub fn is_running(&self, pod: &Value) -> bool {
-        self.cluster.runs_pod(pod)
+    pub fn is_running(&self, pod: &Pod) -> bool {
+        self.cluster.runs_pod(&pod.json)
     }
 
-    pub fn is_ready(&self, pod: &Value) -> bool {
-        is_ready(pod) && self.is_running(pod)
+    pub fn is_ready(&self, pod: &Pod) -> bool {
+        pod.is_ready() && self.is_running(pod)
     }
 
-    pub fn machine_of(&self, pod: &Value) -> Option<&Machine> {
-        self.simulation().machine(pod["spec"]["nodeName"].as_str()?)
+    pub fn machine_of(&self, pod: &Pod) -> Option<&Machine> {
+        self.simulation().machine(pod.node())
     }
 
     /// Returns the objects of a kind in all namespaces that the lab has not created. Only their keys are read.
@@ -124,9 +124,9 @@ impl Run {
     }
 
     /// Returns the objects of a kind in the namespace of a name.
-    fn stored(&self, kind: &str, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
+    fn stored(&self, kind: &str, of: &ObjectRef) -> Result<Vec<Arc<Object>>, Text> {
         let Some(prefix) = prefix(kind, of) else { return Ok(Vec::new()) };
-        Ok(self.stored_keys(&prefix)?.iter().map(|stored| self.store.decode(stored)).collect())
+        Ok(self.stored_keys(&prefix)?.iter().map(|stored| self.store.object(stored)).collect())
     }
 }
 
@@ -137,10 +137,6 @@ fn reference_of_key(kind: &str, key: &str) -> ObjectRef {
         None => (None, key),
     };
     ObjectRef { kind: kind.to_owned(), name: Some(name.to_owned()), namespace, ..ObjectRef::default() }
-}
-
-pub fn key_of(object: &Value) -> ObjectKey {
-    ObjectKey::new(object["metadata"]["namespace"].text(), object["metadata"]["name"].text())
 }
 
 /// Whether an object has the name and matches the selectors.
@@ -182,21 +178,13 @@ fn intermediate_kind(kind: &str) -> Option<&'static str> {
 }
 
 /// Whether a pod belongs to a workload, a Service or a node.
-fn has_pod(object: &Value, pod: &Value, intermediates: &[Arc<Value>]) -> bool {
-    match object["kind"].text() {
-        "Node" => pod["spec"]["nodeName"] == object["metadata"]["name"],
-        "Service" => {
-            let selector = object["spec"]["selector"].entries();
-            !selector.is_empty()
-                && object["spec"]["type"] != "ExternalName"
-                && pod["metadata"]["namespace"] == object["metadata"]["namespace"]
-                && selector.iter().all(|(key, value)| pod["metadata"]["labels"][key] == **value)
-        }
-        _ => owns(object, pod) || intermediates.iter().any(|child| owns(object, child) && owns(child, pod)),
+fn has_pod(object: &Object, pod: &Pod, intermediates: &[Arc<Object>]) -> bool {
+    if let Some(service) = object.typed::<Service>() {
+        service.has_pod(pod)
+    } else if object.id.kind == "Node" {
+        pod.node() == object.id.name
+    } else {
+        let is_between = |child: &Arc<Object>| child.is_owned_by(object) && pod.is_owned_by(child);
+        pod.is_owned_by(object) || intermediates.iter().any(is_between)
     }
-}
-
-fn owns(owner: &Value, object: &Value) -> bool {
-    let references = object["metadata"]["ownerReferences"].items();
-    references.iter().any(|reference| reference["uid"] == owner["metadata"]["uid"])
 }

@@ -6,14 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_api::json::Json;
 use labkit_cluster::client::DeleteOptions;
 use labkit_notation::objects::{ObjectRef, resource};
+use labkit_objects::kinds::Pod;
 use labkit_run::state::Run;
-use labkit_run::state::workloads::key_of;
 use labkit_run::{StepResult, Validator};
 use labkit_text::{Text, text};
-use serde_json::Value;
 use tokio::time::Instant;
 
 use crate::faults::{FaultSpec, schedule};
@@ -71,7 +69,7 @@ async fn replace_pods(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     let old = run.pods(of)?;
     let client = run.kubectl()?;
     let pods = resource("Pod", None)?;
-    for key in old.iter().map(|pod| key_of(pod)) {
+    for key in old.iter().map(|pod| pod.id.object_key()) {
         let deleted = client.delete(&pods, &key.namespace, &key.name, &DeleteOptions::default()).await;
         if let Err(error) = deleted
             && !error.is_not_found()
@@ -85,14 +83,14 @@ async fn replace_pods(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
 
 async fn hang(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     for pod in ready_pods(run, of).await? {
-        run.machine_of(&pod).expect("a ready pod has a node").hang_pod(&key_of(&pod));
+        run.machine_of(&pod).expect("a ready pod has a node").hang_pod(&pod.id.object_key());
     }
     Ok(())
 }
 
 async fn leak(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     for pod in ready_pods(run, of).await? {
-        run.machine_of(&pod).expect("a ready pod has a node").leak_memory(&key_of(&pod));
+        run.machine_of(&pod).expect("a ready pod has a node").leak_memory(&pod.id.object_key());
     }
     Ok(())
 }
@@ -102,7 +100,7 @@ async fn lose_node(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     let pods = ready_pods(run, of).await?;
     let mut pods_by_node: BTreeMap<&str, usize> = BTreeMap::new();
     for pod in &pods {
-        *pods_by_node.entry(pod["spec"]["nodeName"].text()).or_default() += 1;
+        *pods_by_node.entry(pod.node()).or_default() += 1;
     }
     let (busiest, _) = pods_by_node.into_iter().max_by_key(|(_, count)| *count).expect("there is a pod");
     schedule::inject(run, &FaultSpec::loss_of_node(busiest)).await?;
@@ -110,7 +108,7 @@ async fn lose_node(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
 }
 
 /// Waits for all pods to become ready, and returns those that are. Fails if none is.
-async fn ready_pods(run: &Run, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
+async fn ready_pods(run: &Run, of: &ObjectRef) -> Result<Vec<Arc<Pod>>, Text> {
     let mut pods =
         wait_for_pods(run, of, |pods| !pods.is_empty() && pods.iter().all(|pod| run.is_ready(pod))).await?;
     pods.retain(|pod| run.is_ready(pod));
@@ -121,8 +119,8 @@ async fn ready_pods(run: &Run, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> 
 async fn wait_for_pods(
     run: &Run,
     of: &ObjectRef,
-    is_done: impl Fn(&[Arc<Value>]) -> bool,
-) -> Result<Vec<Arc<Value>>, Text> {
+    is_done: impl Fn(&[Arc<Pod>]) -> bool,
+) -> Result<Vec<Arc<Pod>>, Text> {
     let deadline = Instant::now() + POD_TIMEOUT;
     loop {
         let pods = run.pods(of)?;

@@ -5,8 +5,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{self, ContainerStateTerminated, ContainerStatus, VolumeMount};
 use labkit_cluster::node::reasons::{ContainerRun, PodReasons};
-use labkit_objects::OrEmpty;
 use labkit_objects::kinds::Pod;
+use labkit_objects::{ContainerRole, OrEmpty, containers_in};
 use labkit_text::{Text, text};
 
 use crate::Inquiry;
@@ -19,23 +19,18 @@ pub(super) struct Container<'a> {
     pub name: &'a str,
     pub spec: &'a v1::Container,
     pub status: Option<&'a ContainerStatus>,
-    pub role: Role,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
-    Init,
-    Sidecar,
-    Main,
+    pub role: ContainerRole,
 }
 
 /// Returns the init containers, and then the others.
 pub(super) fn containers_of(pod: &Pod) -> impl Iterator<Item = Container<'_>> {
-    let init = pod.spec().init_containers.or_empty().iter().map(|spec| {
-        let role = if spec.restart_policy.or_empty() == "Always" { Role::Sidecar } else { Role::Init };
-        Container::new(pod, spec, role)
-    });
-    init.chain(pod.spec().containers.iter().map(|spec| Container::new(pod, spec, Role::Main)))
+    containers_in(pod.spec()).map(|(spec, role)| Container {
+        pod,
+        name: &spec.name,
+        spec,
+        status: pod.status_of(spec),
+        role,
+    })
 }
 
 /// Returns a limit as it is written.
@@ -44,11 +39,6 @@ pub(super) fn limit_of<'a>(spec: &'a v1::Container, resource: &str) -> Option<&'
 }
 
 impl<'a> Container<'a> {
-    fn new(pod: &'a Pod, spec: &'a v1::Container, role: Role) -> Container<'a> {
-        let status = pod.container_statuses().find(|status| status.name == spec.name);
-        Container { pod, name: &spec.name, spec, status, role }
-    }
-
     pub fn is_running(&self) -> bool {
         self.started_at().is_some()
     }

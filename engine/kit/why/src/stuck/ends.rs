@@ -3,11 +3,11 @@
 use k8s_openapi::api::core::v1::ContainerStateTerminated;
 use labkit_api::Quantity;
 use labkit_cluster::node::reasons::{ContainerRun, StopReason};
-use labkit_objects::OrEmpty;
 use labkit_objects::kinds::{LimitRange, Pod};
+use labkit_objects::{ContainerRole, OrEmpty};
 use labkit_text::text;
 
-use super::container::{Container, Role, containers_of, limit_of};
+use super::container::{Container, containers_of, limit_of};
 use super::pods::unit_of_bytes;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Linked, chain, quote, quote_end};
@@ -22,9 +22,10 @@ impl Inquiry<'_> {
             return None;
         }
         let end = container.end().or(container.last_end())?;
-        let may_end = role == Role::Init || pod.spec().restart_policy.or_empty() != "Always";
+        let may_end = role == ContainerRole::Init || pod.spec().restart_policy.or_empty() != "Always";
         // The kubelet stops a sidecar when the other containers have ended.
-        let is_expected = (end.exit_code == 0 && may_end) || (role == Role::Sidecar && pod.has_ended());
+        let is_expected =
+            (end.exit_code == 0 && may_end) || (role == ContainerRole::Sidecar && pod.has_ended());
         (!is_expected).then_some(end)
     }
 

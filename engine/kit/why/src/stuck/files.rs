@@ -4,7 +4,7 @@ use k8s_openapi::api::core::v1::VolumeMount;
 use labkit_cluster::node::reasons::{ContainerRun, HiddenFile};
 use labkit_cluster::shell::{FileAccess, FileError, is_within};
 use labkit_objects::kinds::{Pod, ServiceAccount};
-use labkit_objects::{Object, OrEmpty};
+use labkit_objects::{Object, OrEmpty, Reference};
 use labkit_text::{Text, text};
 
 use super::calls::Answer;
@@ -249,15 +249,7 @@ impl Inquiry<'_> {
     /// Returns the ConfigMap, the Secret or the claim behind a mount.
     pub(super) fn source_of_mount(&self, container: Container<'_>, mount: &VolumeMount) -> Option<&Object> {
         let pod = container.pod;
-        let volume = pod.volume(&mount.name)?;
-        let (kind, name) = if let Some(map) = &volume.config_map {
-            ("ConfigMap", &map.name)
-        } else if let Some(secret) = &volume.secret {
-            ("Secret", secret.secret_name.as_ref()?)
-        } else {
-            ("PersistentVolumeClaim", &volume.persistent_volume_claim.as_ref()?.claim_name)
-        };
-        self.objects.find_of_kind(kind, &pod.id.namespace, name)
+        self.objects.referenced(&pod.id.namespace, Reference::of_plain_volume(pod.volume(&mount.name)?)?)
     }
 }
 

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use labkit_api::Quantity;
 use labkit_objects::kinds::Pod;
-use labkit_objects::{Condition, OrEmpty, date};
+use labkit_objects::{Condition, ContainerRole, OrEmpty, date};
 use labkit_text::{Text, text};
 
 use super::condition_link;
-use super::container::{Container, Role, containers_of, limit_of};
+use super::container::{Container, containers_of, limit_of};
 use super::probes::time_to_start;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Linked, chain, is_passing, quote};
@@ -97,13 +97,13 @@ impl Inquiry<'_> {
         if let Some(end) = self.failing_end(container) {
             return Some(self.explain_crashing(container, end).await);
         }
-        if !container.is_running() || (container.is_ready() && container.role != Role::Init) {
+        if !container.is_running() || (container.is_ready() && container.role != ContainerRole::Init) {
             return None;
         }
         let Container { pod, name, .. } = container;
         let id = &pod.id;
         let age = self.since(container.started_at());
-        let links = if container.role == Role::Init {
+        let links = if container.role == ContainerRole::Init {
             let text = text!("The {id} waits for its init container {name}, which has run for {age}.");
             self.explain_program(container, text, &[]).await
         } else {
@@ -172,7 +172,7 @@ impl Inquiry<'_> {
 
     /// Finds a container that keeps running after another one has finished.
     fn lingering_container(&self, pod: &Pod) -> Option<Link> {
-        let main = || containers_of(pod).filter(|container| container.role == Role::Main);
+        let main = || containers_of(pod).filter(|container| container.role == ContainerRole::Main);
         let finished = main().find(|container| container.end().is_some_and(|end| end.exit_code == 0))?;
         let running = main().find(Container::is_running)?;
         let end = date(finished.end()?.finished_at.as_ref());

@@ -5,7 +5,7 @@ use k8s_openapi::api::core::v1::ResourceRequirements;
 use labkit_api::Quantity;
 use labkit_cluster::{Refusal, RefusedCreation};
 use labkit_objects::kinds::{LimitRange, Service};
-use labkit_objects::{Id, Object, OrEmpty, amount_in};
+use labkit_objects::{Id, Object, OrEmpty, amount_in, containers_in};
 use labkit_text::text;
 
 use crate::Inquiry;
@@ -154,9 +154,8 @@ impl Inquiry<'_> {
     /// Finds a LimitRange whose default limit is less than a request of the template, which makes the pod invalid.
     fn default_below_request(&self, owner: &Object) -> Option<Link> {
         let spec = owner.workload().pod_spec()?;
-        let containers = spec.init_containers.or_empty().iter().chain(&spec.containers);
         let requirements: Vec<&ResourceRequirements> =
-            containers.filter_map(|container| container.resources.as_ref()).collect();
+            containers_in(spec).filter_map(|(container, _)| container.resources.as_ref()).collect();
         for range in self.objects.list::<LimitRange>(&owner.id.namespace) {
             for (resource, default) in range.spec().limits.iter().flat_map(|item| item.default.or_empty()) {
                 let limit = Quantity::parse(&default.0).ok()?;

@@ -10,7 +10,7 @@ use labkit_cluster::network::ingress::uses_regex;
 use labkit_objects::kinds::{
     Autoscaler, Ingress, NetworkPolicy, Node, PersistentVolume, Pod, ResourceQuota, Service, StatefulSet,
 };
-use labkit_objects::{Object, OrEmpty, as_selector};
+use labkit_objects::{CLAIM, Object, OrEmpty, Reference, as_selector};
 use labkit_text::text;
 
 use super::container::{containers_of, listens_on};
@@ -152,15 +152,10 @@ impl Inquiry<'_> {
         if pod.has_ended() {
             return None;
         }
-        pod.spec().volumes.or_empty().iter().find_map(|volume| {
-            let (kind, name, optional) = match (&volume.config_map, &volume.secret) {
-                (Some(map), _) => ("ConfigMap", map.name.as_str(), map.optional),
-                (None, Some(secret)) => ("Secret", secret.secret_name.or_empty(), secret.optional),
-                (None, None) => return None,
-            };
-            let id = self.objects.id(kind, &pod.id.namespace, name);
-            (optional != Some(true) && self.objects.get(&id).is_none()).then(|| self.missing_object(&id))
-        })
+        let sources = pod.spec().volumes.or_empty().iter().filter_map(Reference::of_plain_volume);
+        let required = sources.filter(|source| source.kind != CLAIM && !source.is_optional);
+        let mut ids = required.map(|source| self.objects.id(source.kind, &pod.id.namespace, source.name));
+        ids.find(|id| self.objects.get(id).is_none()).map(|id| self.missing_object(&id))
     }
 
     /// Finds data that a pod does not see: in the volume of an earlier claim, or outside its `subPath`.

@@ -1,8 +1,8 @@
 //! The variables of a container, and the objects that they come from.
 
-use k8s_openapi::api::core::v1::{EnvVar, EnvVarSource};
+use k8s_openapi::api::core::v1::EnvVar;
 use labkit_objects::kinds::Pod;
-use labkit_objects::{Id, Object, OrEmpty};
+use labkit_objects::{Id, Object, OrEmpty, Reference};
 use labkit_text::text;
 
 use super::container::{Container, containers_of};
@@ -143,8 +143,10 @@ impl Inquiry<'_> {
         let mut variables = Vec::new();
         for variable in container.spec.env.or_empty() {
             let name = variable.name.clone();
-            let reference = variable.value_from.as_ref().and_then(|from| self.key_of(from, namespace));
-            if let Some((source, key)) = reference {
+            if let Some(reference) = Reference::of_variable(variable)
+                && let Some(key) = reference.key
+                && let Some(source) = self.objects.referenced(namespace, reference)
+            {
                 let bytes = source.data().get(key).copied().unwrap_or_default();
                 let value = String::from_utf8_lossy(bytes).into_owned();
                 variables.push(Variable { name, value, source: Some(source) });
@@ -153,26 +155,14 @@ impl Inquiry<'_> {
             }
         }
         for from in container.spec.env_from.or_empty() {
-            let source = match (&from.config_map_ref, &from.secret_ref) {
-                (Some(map), _) => self.objects.find_of_kind("ConfigMap", namespace, &map.name),
-                (None, Some(secret)) => self.objects.find_of_kind("Secret", namespace, &secret.name),
-                (None, None) => None,
-            };
+            let source =
+                Reference::of_source(from).and_then(|source| self.objects.referenced(namespace, source));
             for (key, value) in source.into_iter().flat_map(Object::data) {
                 let name = format!("{}{key}", from.prefix.or_empty());
                 variables.push(Variable { name, value: String::from_utf8_lossy(value).into_owned(), source });
             }
         }
         variables
-    }
-
-    /// Returns the ConfigMap or the Secret that a variable refers to, and the key in it.
-    fn key_of<'a>(&self, from: &'a EnvVarSource, namespace: &str) -> Option<(&Object, &'a str)> {
-        if let Some(map) = &from.config_map_key_ref {
-            return Some((self.objects.find_of_kind("ConfigMap", namespace, &map.name)?, &map.key));
-        }
-        let secret = from.secret_key_ref.as_ref()?;
-        Some((self.objects.find_of_kind("Secret", namespace, &secret.name)?, &secret.key))
     }
 }
 

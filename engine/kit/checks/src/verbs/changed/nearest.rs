@@ -206,6 +206,7 @@ fn changed_paths(write: &ObservedWrite) -> Vec<String> {
     let is_authors = |path: &String| !covers("metadata", path) || covers("metadata.labels", path);
     differences(&write.before, &write.after)
         .into_values()
+        .map(|difference| difference.path.to_string())
         .filter(is_authors)
         .map(|path| format!(".{path}"))
         .collect()

@@ -2,11 +2,11 @@
 
 use k8s_openapi::api::core::v1::{Container, PodSecurityContext, PodSpec, Volume, VolumeMount};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use labkit_objects::{ContainerRole, containers_in};
 
 pub(super) fn containers_and_sidecars(spec: &PodSpec) -> impl Iterator<Item = &Container> {
-    let init_containers = spec.init_containers.iter().flatten();
-    let sidecars = init_containers.filter(|container| container.restart_policy.as_deref() == Some("Always"));
-    spec.containers.iter().chain(sidecars)
+    let sidecars = containers_in(spec).filter(|(_, role)| *role == ContainerRole::Sidecar);
+    spec.containers.iter().chain(sidecars.map(|(container, _)| container))
 }
 
 /// Returns the forms in which a container may match a pattern. Both have what it inherits.
@@ -83,9 +83,10 @@ pub(super) fn has_token_at(pod_spec: &PodSpec, path: &str) -> bool {
 /// The paths at which a container has a volume that another container of its pod also mounts.
 pub fn shared_paths<'a>(container: &'a Container, pod_spec: &'a PodSpec) -> impl Iterator<Item = &'a str> {
     let is_shared = move |mount: &&VolumeMount| {
-        let all = pod_spec.containers.iter().chain(pod_spec.init_containers.iter().flatten());
-        let others = all.filter(|other| other.name != container.name);
-        others.flat_map(|other| other.volume_mounts.iter().flatten()).any(|other| other.name == mount.name)
+        let others = containers_in(pod_spec).filter(|(other, _)| other.name != container.name);
+        others
+            .flat_map(|(other, _)| other.volume_mounts.iter().flatten())
+            .any(|other| other.name == mount.name)
     };
     container
         .volume_mounts

@@ -1,6 +1,6 @@
 //! Outcomes: checks that name what a student has to achieve, such as `runs: deployment/web`. Each gets time to settle.
 //!
-//! `amount` and `pod_traits` are fields that several have. `stored`, `containers` and `references` read pods and workloads.
+//! `amount` and `pod_traits` are fields that several have. `containers` reads the containers of a pod.
 
 mod amount;
 mod can_only;
@@ -11,10 +11,8 @@ mod gone;
 mod has;
 mod pod_traits;
 mod pods;
-mod references;
 mod release;
 mod runs;
-mod stored;
 
 use labkit_notation::duration::LabDuration;
 
@@ -26,7 +24,6 @@ pub use gone::Gone;
 pub use has::{Has, Matches};
 pub use pod_traits::ANY;
 pub use pods::Pods;
-pub use references::Reference;
 pub use release::ReleaseCheck;
 pub use runs::Runs;
 

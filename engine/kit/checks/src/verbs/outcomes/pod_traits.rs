@@ -3,6 +3,8 @@
 //! A function named `..._fact` checks one condition. It returns what the pod has instead, or `None` if the condition holds.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
+use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec, Volume};
 use labkit_api::json::Json;
@@ -10,17 +12,17 @@ use labkit_cluster::client::{Decode, Encode};
 use labkit_cluster::node::{ImageName, PodContainer};
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::plain_text;
+use labkit_objects::kinds::Pod;
+use labkit_objects::{CLAIM, CONFIG_MAP, Reference, SECRET};
 use labkit_run::findings::{Datum, Fact, Finding, about, facts_of_differences, listed, unready};
 use labkit_run::pattern::{Difference, compare};
 use labkit_run::state::Run;
-use labkit_run::state::workloads::{Workload, key_of};
+use labkit_run::state::workloads::Workload;
 use labkit_run::{Validator, shape_of};
 use labkit_text::text;
 use serde_json::{Value, json};
 
 use super::containers::{containers_and_sidecars, forms, has_token_at, mounts, shared_paths};
-use super::references::{CLAIM, CONFIG_MAP, Reference, SECRET, secret};
-use super::stored::StoredPod;
 
 /// In place of a path or of the name of a variable: the student may choose it.
 pub const ANY: &str = "*";
@@ -102,50 +104,66 @@ pub(super) struct PodTraits<'a> {
     pub fields: Option<&'a Value>,
 }
 
+/// A pod, with the values that the variables of a check have in its running containers.
+pub(super) struct ObservedPod {
+    pod: Arc<Pod>,
+    variables: BTreeMap<String, Vec<String>>,
+}
+
+impl Deref for ObservedPod {
+    type Target = Pod;
+
+    fn deref(&self) -> &Pod {
+        &self.pod
+    }
+}
+
 impl PodTraits<'_> {
     /// Reads the pods of a workload. A container keeps the values that its ConfigMaps and Secrets had when it started, so
     /// its variables come from the container itself.
-    pub async fn read_pods(&self, workload: &Workload, run: &Run) -> Vec<StoredPod> {
-        let mut pods: Vec<StoredPod> = workload.pods.iter().map(StoredPod::of).collect();
-        for pod in &mut pods {
+    pub async fn read_pods(&self, workload: &Workload, run: &Run) -> Vec<ObservedPod> {
+        let mut pods = Vec::new();
+        for pod in &workload.pods {
+            let mut variables = BTreeMap::new();
             for name in self.env.keys() {
-                let values = self.values_of(name, pod, run).await;
-                pod.variables.insert(name.clone(), values);
+                variables.insert(name.clone(), self.values_of(name, pod, run).await);
             }
+            pods.push(ObservedPod { pod: pod.clone(), variables });
         }
         pods
     }
 
     /// Returns the values of a variable in those of a pod's running containers that have the image.
-    async fn values_of(&self, variable: &str, pod: &StoredPod, run: &Run) -> Vec<String> {
-        let Some(node) = &pod.spec.node_name else { return Vec::new() };
-        let names: Vec<String> = self.containers(&pod.spec).map(|container| container.name.clone()).collect();
+    async fn values_of(&self, variable: &str, pod: &Pod, run: &Run) -> Vec<String> {
+        let Some(node) = &pod.spec().node_name else { return Vec::new() };
+        let names: Vec<String> =
+            self.containers(pod.spec()).map(|container| container.name.clone()).collect();
         let mut values = Vec::new();
         for name in names {
-            let container = PodContainer { pod: key_of(&pod.json), name, node: node.clone() };
+            let container = PodContainer { pod: pod.id.object_key(), name, node: node.clone() };
             values.extend(run.cluster.variable(&container, variable).await);
         }
         values
     }
 
     /// States the traits that a pod lacks.
-    pub fn difference(&self, pod: &StoredPod, run: &Run) -> Option<Finding> {
-        let mut facts = self.facts_of_spec(&pod.spec);
+    pub fn difference(&self, pod: &ObservedPod, run: &Run) -> Option<Finding> {
+        let mut facts = self.facts_of_spec(pod.spec());
         facts.extend(self.owner_fact(pod, run));
-        let node = pod.spec.node_name.as_deref();
+        let node = pod.spec().node_name.as_deref();
         if self.on.is_some() && !self.nodes().any(|wanted| node == Some(wanted)) {
             facts
                 .push(Fact::of_field(".spec.nodeName", node.map(Datum::plain)).wanting(listed(self.nodes())));
         }
         // Without the right container, all that is asked of it would differ.
-        if self.containers(&pod.spec).next().is_some() {
+        if self.containers(pod.spec()).next().is_some() {
             facts.extend(facts_of_differences(&pod.json, &self.differences_from_patterns(pod)));
             facts.extend(
                 self.env_from.iter().filter_map(|(name, object)| self.source_fact(pod, name, object, run)),
             );
         }
-        if facts.is_empty() && !self.env.is_empty() && !run.is_running(&pod.json) {
-            return Some(unready(&pod.json));
+        if facts.is_empty() && !self.env.is_empty() && !run.is_running(pod) {
+            return Some(unready(pod));
         }
         if facts.is_empty() {
             facts.extend(self.env.iter().filter_map(|(name, wanted)| variable_fact(pod, name, wanted)));
@@ -161,7 +179,7 @@ impl PodTraits<'_> {
         let mut facts = Vec::new();
         let used = self.referenced_objects(spec);
         if let Some(object) = self.uses
-            && !used.iter().any(|reference| reference.is(object))
+            && !used.iter().any(|reference| refers_to(reference, object))
         {
             let of_kind = used.iter().filter(|reference| reference.kind == object.kind);
             facts.push(
@@ -195,7 +213,7 @@ impl PodTraits<'_> {
             self.containers(spec).flat_map(|container| mounts(container, spec)).collect();
         let mut paths = Vec::new();
         for (mount_path, volume) in &all_mounts {
-            if Reference::of_volume(volume).iter().any(|source| source.is(object)) {
+            if Reference::of_volume(volume).iter().any(|source| refers_to(source, object)) {
                 paths.push(*mount_path);
             }
         }
@@ -210,22 +228,22 @@ impl PodTraits<'_> {
         Some(Fact::new(text!("mounted at {path}", path = wanted), found).wanting(Datum::plain(object)))
     }
 
-    fn owner_fact(&self, pod: &StoredPod, run: &Run) -> Option<Fact> {
+    fn owner_fact(&self, pod: &Pod, run: &Run) -> Option<Fact> {
         let workload = self.owned_by?;
-        if run.pods(workload).iter().flatten().any(|owned| key_of(owned) == key_of(&pod.json)) {
+        if run.pods(workload).iter().flatten().any(|owned| owned.id == pod.id) {
             return None;
         }
-        let owners = pod.metadata.owner_references.iter().flatten();
+        let owners = pod.metadata.owner_references.iter();
         let found = listed(owners.map(|owner| format!("{}/{}", owner.kind.to_lowercase(), owner.name)));
         Some(Fact::new(text!("owner", context = "of a pod"), found).wanting(Datum::plain(workload)))
     }
 
     /// Compares a pod with the patterns in `container` and `fields`.
-    fn differences_from_patterns(&self, pod: &StoredPod) -> Vec<Difference> {
+    fn differences_from_patterns(&self, pod: &Pod) -> Vec<Difference> {
         let mut differences = Vec::new();
         if let Some(pattern) = self.container {
             let containers =
-                self.containers(&pod.spec).map(|container| closest_form(pattern, container, &pod.spec));
+                self.containers(pod.spec()).map(|container| closest_form(pattern, container, pod.spec()));
             differences = compare_containers(pattern, containers.collect());
         }
         differences.extend(self.fields.iter().flat_map(|pattern| compare(pattern, &pod.json).differences));
@@ -233,13 +251,15 @@ impl PodTraits<'_> {
     }
 
     /// Checks that the variable `name` comes from the object.
-    fn source_fact(&self, pod: &StoredPod, name: &str, object: &ObjectRef, run: &Run) -> Option<Fact> {
+    fn source_fact(&self, pod: &Pod, name: &str, object: &ObjectRef, run: &Run) -> Option<Fact> {
         if name == ANY {
-            return self.any_source_fact(&pod.spec, object);
+            return self.any_source_fact(pod.spec(), object);
         }
-        let sources: Vec<Source<'_>> =
-            self.containers(&pod.spec).filter_map(|container| source_of(container, name, pod, run)).collect();
-        if sources.iter().any(|source| matches!(source, Source::Object(found) if found.is(object))) {
+        let sources: Vec<Source<'_>> = self
+            .containers(pod.spec())
+            .filter_map(|container| source_of(container, name, pod, run))
+            .collect();
+        if sources.iter().any(|source| matches!(source, Source::Object(found) if refers_to(found, object))) {
             return None;
         }
         let found = sources.first().map(|source| match source {
@@ -252,7 +272,7 @@ impl PodTraits<'_> {
     /// Checks that some variable comes from the object.
     fn any_source_fact(&self, spec: &PodSpec, object: &ObjectRef) -> Option<Fact> {
         let sources: Vec<Reference<'_>> = self.containers(spec).flat_map(Reference::of_environment).collect();
-        if sources.iter().any(|source| source.is(object)) {
+        if sources.iter().any(|source| refers_to(source, object)) {
             return None;
         }
         let names: BTreeSet<String> = sources.iter().map(Reference::to_string).collect();
@@ -367,15 +387,19 @@ impl PodTraits<'_> {
 
     /// The objects that the containers take their variables, their volumes and their images from.
     fn referenced_objects<'a>(&self, spec: &'a PodSpec) -> Vec<Reference<'a>> {
-        let mut used: Vec<Reference<'a>> =
-            spec.image_pull_secrets.iter().flatten().map(|pull| secret(&pull.name)).collect();
+        let mut used: Vec<Reference<'a>> = Reference::of_pull_secrets(spec).collect();
         for container in self.containers(spec) {
             used.extend(Reference::of_environment(container));
             used.extend(mounts(container, spec).flat_map(|(_, volume)| Reference::of_volume(volume)));
         }
-        used.dedup();
+        used.dedup_by_key(|reference| (reference.kind, reference.name));
         used
     }
+}
+
+/// Without a name, `object` stands for any object of its kind.
+fn refers_to(reference: &Reference<'_>, object: &ObjectRef) -> bool {
+    reference.kind == object.kind && object.name.as_deref().is_none_or(|name| name == reference.name)
 }
 
 fn describe_volume(volume: &Volume) -> Datum {
@@ -389,7 +413,7 @@ fn wanted_path(path: &str) -> Datum {
     if path == ANY { text!("any path").into() } else { Datum::plain(path) }
 }
 
-fn variable_fact(pod: &StoredPod, name: &str, wanted: &Value) -> Option<Fact> {
+fn variable_fact(pod: &ObservedPod, name: &str, wanted: &Value) -> Option<Fact> {
     let values = pod.variables.get(name).map_or(&[][..], Vec::as_slice);
     let wanted = plain_text(wanted);
     if values.contains(&wanted) {
@@ -408,7 +432,7 @@ enum Source<'a> {
 }
 
 /// Finds where a variable of a container comes from. As for the kubelet, `env` overrides `envFrom`, and the last entry wins.
-fn source_of<'a>(container: &'a Container, name: &str, pod: &StoredPod, run: &Run) -> Option<Source<'a>> {
+fn source_of<'a>(container: &'a Container, name: &str, pod: &Pod, run: &Run) -> Option<Source<'a>> {
     if let Some(variable) = container.env.iter().flatten().rfind(|variable| variable.name == name) {
         return Some(Reference::of_variable(variable).map_or(Source::Spec, Source::Object));
     }
@@ -424,14 +448,14 @@ fn source_of<'a>(container: &'a Container, name: &str, pod: &StoredPod, run: &Ru
 }
 
 /// Whether a ConfigMap or a Secret in the pod's namespace has a key. One that cannot be read has none.
-fn has_key(object: Reference<'_>, key: &str, pod: &StoredPod, run: &Run) -> bool {
+fn has_key(object: Reference<'_>, key: &str, pod: &Pod, run: &Run) -> bool {
     let of = ObjectRef {
         kind: object.kind.to_owned(),
         name: Some(object.name.to_owned()),
-        namespace: pod.metadata.namespace.clone(),
+        namespace: Some(pod.id.namespace.clone()),
         ..ObjectRef::default()
     };
-    run.workloads(&of).iter().flatten().any(|found| found.object["data"].get(key).is_some())
+    run.workloads(&of).iter().flatten().any(|found| found.object.json["data"].get(key).is_some())
 }
 
 /// Whether `found` is the wanted image. If that has neither a tag nor a digest, only the repository counts.

@@ -7,6 +7,7 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::ContainerStatus;
 use labkit_notation::objects::ObjectRef;
+use labkit_objects::kinds::Pod;
 use labkit_run::findings::bounds::like;
 use labkit_run::findings::{Datum, Fact, Finding, about, missing, names, pod_status, unready};
 use labkit_run::state::Run;
@@ -18,8 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::amount::Amount;
-use super::pod_traits::with_pod_traits;
-use super::stored::StoredPod;
+use super::pod_traits::{ObservedPod, with_pod_traits};
 use crate::check_verb::{CheckVerb, Input, Sort};
 
 with_pod_traits! {
@@ -54,29 +54,29 @@ pub enum PodState {
 }
 
 impl PodState {
-    fn applies_to(self, pod: &StoredPod, run: &Run) -> bool {
+    fn applies_to(self, pod: &Pod, run: &Run) -> bool {
         match self {
-            PodState::Unscheduled => pod.spec.node_name.is_none(),
-            PodState::Scheduled => pod.spec.node_name.is_some(),
-            PodState::Pending => pod.is_in_phase("Pending"),
-            PodState::Running => pod.is_in_phase("Running") && run.is_running(&pod.json),
-            PodState::Ready => run.is_ready(&pod.json),
+            PodState::Unscheduled => pod.spec().node_name.is_none(),
+            PodState::Scheduled => pod.spec().node_name.is_some(),
+            PodState::Pending => pod.phase() == "Pending",
+            PodState::Running => pod.phase() == "Running" && run.is_running(pod),
+            PodState::Ready => run.is_ready(pod),
             PodState::Restarted => {
-                let mut containers = pod.status.container_statuses.iter().flatten();
+                let mut containers = pod.status().container_statuses.iter().flatten();
                 containers.any(|container| has_restarted(container, run.task_start_date()))
             }
-            PodState::Succeeded => pod.is_in_phase("Succeeded"),
-            PodState::Failed => pod.is_in_phase("Failed"),
+            PodState::Succeeded => pod.phase() == "Succeeded",
+            PodState::Failed => pod.phase() == "Failed",
             PodState::Terminating => pod.is_terminating(),
         }
     }
 
     /// Says what a pod does instead.
-    fn difference(self, pod: &StoredPod) -> Finding {
-        let node = || Fact::of_field(".spec.nodeName", pod.spec.node_name.as_deref());
-        let status = || Fact::new(text!("status", context = "of a pod"), pod_status(&pod.json));
+    fn difference(self, pod: &Pod) -> Finding {
+        let node = || Fact::of_field(".spec.nodeName", pod.spec().node_name.as_deref());
+        let status = || Fact::new(text!("status", context = "of a pod"), pod_status(pod));
         let facts = match self {
-            PodState::Running | PodState::Ready => return unready(&pod.json),
+            PodState::Running | PodState::Ready => return unready(pod),
             PodState::Unscheduled => vec![node().wanting(Datum::Nothing)],
             PodState::Scheduled => vec![node().wanting(text!("any value"))],
             PodState::Restarted => {
@@ -151,7 +151,7 @@ impl CheckVerb for Pods {
 
 impl Pods {
     /// Returns a finding unless the right number of the pods have the state and the traits.
-    fn problem(&self, workloads: &[Workload], pods: Vec<StoredPod>, run: &Run) -> Option<Finding> {
+    fn problem(&self, workloads: &[Workload], pods: Vec<ObservedPod>, run: &Run) -> Option<Finding> {
         let pods =
             pods.into_iter().filter(|pod| self.are == Some(PodState::Terminating) || !pod.is_terminating());
         let (matching, others): (Vec<_>, Vec<_>) = pods.partition(|pod| self.matches(pod, run));
@@ -188,13 +188,13 @@ impl Pods {
         Some(count_finding.and(self.other_pods(&others, run)))
     }
 
-    fn matches(&self, pod: &StoredPod, run: &Run) -> bool {
+    fn matches(&self, pod: &ObservedPod, run: &Run) -> bool {
         self.are.is_none_or(|state| state.applies_to(pod, run))
             && self.traits().difference(pod, run).is_none()
     }
 
     /// Says how many pods match, and names them.
-    fn count_finding(&self, amount: Amount, matching: &[StoredPod]) -> Finding {
+    fn count_finding(&self, amount: Amount, matching: &[ObservedPod]) -> Finding {
         let mut conditions = json!(Pods { of: ObjectRef::default(), count: None, ..self.clone() });
         self.traits().write_names(&mut conditions);
         let wanted =
@@ -214,7 +214,7 @@ impl Pods {
     }
 
     /// Shows what the first pod that does not match has, without asking to change it.
-    fn other_pods(&self, others: &[StoredPod], run: &Run) -> Finding {
+    fn other_pods(&self, others: &[ObservedPod], run: &Run) -> Finding {
         let mut finding =
             others.iter().find_map(|pod| self.traits().difference(pod, run)).unwrap_or_default();
         finding.facts_mut().for_each(|fact| fact.wanted = None);

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use labkit_api::json::{Json, is_terminating};
-use labkit_cluster::health::{Desired, Rollout};
+use labkit_api::json::Json;
 use labkit_notation::object_name::or_name;
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
+use labkit_objects::{Object, Rollout};
 use labkit_run::findings::{
     Datum, Fact, Finding, about, about_selection, listed, missing, pod_status, restarted, unready,
 };
@@ -20,8 +20,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::amount::Amount;
-use super::pod_traits::with_pod_traits;
-use super::stored::StoredPod;
+use super::pod_traits::{ObservedPod, with_pod_traits};
 use crate::check_verb::{CheckVerb, Input, Sort};
 
 with_pod_traits! {
@@ -105,9 +104,8 @@ impl Runs {
         let mut workloads = Vec::new();
         for workload in run.workloads(&self.of)? {
             let mut pods = self.traits().read_pods(&workload, run).await;
-            pods.retain(StoredPod::is_active);
-            let desired = Desired::of(&self.of.kind, &workload.object);
-            workloads.push(ActiveWorkload { object: workload.object, desired, pods });
+            pods.retain(|pod| pod.is_active());
+            workloads.push(ActiveWorkload { object: workload.object, pods });
         }
         Ok(workloads)
     }
@@ -117,7 +115,7 @@ impl Runs {
         if workloads.is_empty() {
             return Some(missing(run, &self.of));
         }
-        let pods: Vec<&StoredPod> = workloads.iter().flat_map(|workload| &workload.pods).collect();
+        let pods: Vec<&ObservedPod> = workloads.iter().flat_map(|workload| &workload.pods).collect();
         workloads
             .iter()
             .find_map(|workload| self.problem_in_spec(workload))
@@ -130,48 +128,51 @@ impl Runs {
 
     /// Finds what keeps a workload from passing whatever its pods do: its deletion, its template or its replicas.
     fn problem_in_spec(&self, workload: &ActiveWorkload) -> Option<Finding> {
-        let ActiveWorkload { object, desired, pods } = workload;
+        let ActiveWorkload { object, pods } = workload;
         let is_named = self.of.name.is_some();
         let is_pod = self.of.kind == "Pod";
-        if is_terminating(object) || (is_pod && pods.is_empty()) {
-            let found = if is_pod { pod_status(object) } else { text!("being deleted").into() };
-            let finding = about(object, vec![Fact::new("", found).wanting(Datum::plain("Running"))]);
-            return is_named.then(|| Finding { stuck: Some(ObjectRef::of(object)), ..finding });
+        if object.is_terminating() || (is_pod && pods.is_empty()) {
+            let found = if is_pod { pod_status(&object.to_pod()) } else { text!("being deleted").into() };
+            let finding = about(&object.json, vec![Fact::new("", found).wanting(Datum::plain("Running"))]);
+            return is_named.then(|| Finding { stuck: Some(ObjectRef::of(&object.json)), ..finding });
         }
-        let mut facts =
-            desired.pod_spec.as_ref().map_or_else(Vec::new, |spec| self.traits().facts_of_spec(spec));
-        if let Some(replicas) = desired.replicas.and_then(|replicas| usize::try_from(replicas).ok()) {
+        // Skip the template of a CronJob, because a change of it does not reach the pods that already run.
+        let spec = if self.of.kind == "CronJob" { None } else { object.pod_spec() };
+        let mut facts = spec.map_or_else(Vec::new, |spec| self.traits().facts_of_spec(spec));
+        if let Some(replicas) = object.workload().replicas.and_then(|replicas| usize::try_from(replicas).ok())
+        {
             let amount = if is_named { self.pods.unwrap_or(Amount::SOME) } else { Amount::SOME };
             if !amount.includes(replicas) {
                 facts.push(Fact::of_field(".spec.replicas", replicas).wanting(amount.wanted()));
             }
         }
-        (!facts.is_empty()).then(|| about(object, facts))
+        (!facts.is_empty()).then(|| about(&object.json, facts))
     }
 
     /// Counts the ready pods, and describes the unready one that says the most.
-    fn unready_pod(&self, workloads: &[ActiveWorkload], pods: &[&StoredPod], run: &Run) -> Option<Finding> {
-        let waiting: Vec<&&StoredPod> = pods.iter().filter(|pod| !run.is_ready(&pod.json)).collect();
+    fn unready_pod(&self, workloads: &[ActiveWorkload], pods: &[&ObservedPod], run: &Run) -> Option<Finding> {
+        let waiting: Vec<&&ObservedPod> = pods.iter().filter(|pod| !run.is_ready(pod)).collect();
         // During a rollout, the newest pod shows what the last change has done.
-        let newest = waiting.iter().rev().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
+        let newest = waiting.iter().rev().max_by_key(|pod| pod.creation_date())?;
         // A pod of the same version that has a node has got further, and may be what the newest one waits for.
-        let is_sibling = |pod: &StoredPod| pod.metadata.owner_references == newest.metadata.owner_references;
-        let scheduled = waiting.iter().find(|pod| pod.spec.node_name.is_some() && is_sibling(pod));
-        let shown = if newest.spec.node_name.is_none() { scheduled.unwrap_or(newest) } else { newest };
+        let is_sibling =
+            |pod: &ObservedPod| pod.metadata.owner_references == newest.metadata.owner_references;
+        let scheduled = waiting.iter().find(|pod| pod.spec().node_name.is_some() && is_sibling(pod));
+        let shown = if newest.spec().node_name.is_none() { scheduled.unwrap_or(newest) } else { newest };
         if self.of.kind == "Pod" && self.of.name.is_some() {
-            return Some(unready(&shown.json));
+            return Some(unready(shown));
         }
         let ready = pods.len() - waiting.len();
         let desired: Option<i32> =
-            workloads.iter().map(|workload| Some(workload.desired.rollout.as_ref()?.desired)).sum();
+            workloads.iter().map(|workload| Some(workload.object.rollout()?.desired)).sum();
         let fact = match desired.and_then(|desired| usize::try_from(desired).ok()) {
             Some(desired) if ready < desired => Fact::new(text!("ready pods"), ready).wanting(desired),
             _ => Fact::new(text!("pods that are not ready"), waiting.len()).evidently_wanting(0),
         };
-        Some(Finding::about(self.of.to_string(), vec![fact]).and(unready(&shown.json)))
+        Some(Finding::about(self.of.to_string(), vec![fact]).and(unready(shown)))
     }
 
-    fn problem_in_pod(&self, pod: &StoredPod, run: &Run) -> Option<Finding> {
+    fn problem_in_pod(&self, pod: &ObservedPod, run: &Run) -> Option<Finding> {
         let difference = self.traits().difference(pod, run)?;
         if self.of.kind != "Service" {
             return Some(difference);
@@ -185,7 +186,7 @@ impl Runs {
         )
     }
 
-    fn problem_in_number(&self, pods: &[&StoredPod]) -> Option<Finding> {
+    fn problem_in_number(&self, pods: &[&ObservedPod]) -> Option<Finding> {
         let count = pods.len();
         let amount = self.pods.unwrap_or(Amount::SOME);
         if amount.includes(count) {
@@ -193,7 +194,7 @@ impl Runs {
         }
         let mut facts = vec![Fact::new(text!("ready pods"), count).wanting(amount.wanted())];
         if self.of.kind == "DaemonSet" {
-            let nodes = pods.iter().filter_map(|pod| pod.spec.node_name.as_ref());
+            let nodes = pods.iter().filter_map(|pod| pod.spec().node_name.as_ref());
             facts.push(Fact::new(text!("nodes with a pod"), listed(nodes)));
         }
         let finding = about_selection(&self.of, facts);
@@ -201,25 +202,23 @@ impl Runs {
     }
 }
 
-fn recent_restart(pod: &StoredPod, run: &Run) -> Option<Finding> {
-    let uid = pod.metadata.uid.as_ref()?;
-    run.cluster.has_just_restarted(uid).then(|| restarted(&pod.json))
+fn recent_restart(pod: &ObservedPod, run: &Run) -> Option<Finding> {
+    run.cluster.has_just_restarted(pod.uid()).then(|| restarted(pod))
 }
 
 /// A workload with its pods that have not ended and are not being deleted.
 struct ActiveWorkload {
-    object: Arc<Value>,
-    desired: Desired,
-    pods: Vec<StoredPod>,
+    object: Arc<Object>,
+    pods: Vec<ObservedPod>,
 }
 
 impl ActiveWorkload {
     fn rollout_problem(&self) -> Option<Finding> {
-        let rollout = self.desired.rollout.as_ref()?;
+        let rollout = self.object.rollout()?;
         if rollout.is_finished(self.pods.len()) {
             return None;
         }
-        let Rollout { desired, updated, to_update, is_observed, is_paused } = *rollout;
+        let Rollout { desired, updated, to_update, is_observed, is_paused } = rollout;
         let mut facts = Vec::new();
         if usize::try_from(desired) != Ok(self.pods.len()) {
             facts.push(
@@ -238,7 +237,7 @@ impl ActiveWorkload {
         if is_paused {
             facts.push(Fact::of_field(".spec.paused", Value::Bool(true)));
         }
-        let object = ObjectRef::of(&self.object);
+        let object = ObjectRef::of(&self.object.json);
         let finding = Finding::about(object.to_string(), facts).with_command(object.kubectl("describe"));
         Some(Finding { stuck: Some(object), ..finding })
     }

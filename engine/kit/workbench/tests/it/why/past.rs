@@ -26,7 +26,7 @@ fn a_pod_leads_back_to_the_command_that_created_or_deleted_it() {
         .await;
 
         send(student, "PUT", "deployments/web", deployment("ngnix", 1)).await;
-        let set = "You set spec.template.spec.containers[web].image of the Deployment web to `ngnix`.";
+        let set = "You set spec.template.spec.containers[name=web].image of the Deployment web to `ngnix`.";
         check(
             student,
             "Deploy/WEB",
