@@ -29,7 +29,7 @@ const about = (label, found, wanted, name = "configmap/settings") => ({
 
 /** Draws a failed check, and returns its line in the task bar. @param {object} fields */
 function draw(fields) {
-  const check = { title: { en: "Settings" }, verdict: "failed", points: 0, pointsMax: 1, actual: "old", ...fields };
+  const check = { title: { en: "Settings" }, verdict: "failed", points: 0, pointsMax: 1, finding: {}, ...fields };
   return page.evaluate(
     async ({ url, check }) => {
       const { checkList, shortFinding } = await import(`${url}lab/check-list.js`);
@@ -87,8 +87,8 @@ test("the bar has the author's sentence, or else the first fact", async () => {
   assert.equal(await draw({ finding: about("", { type: "nothing" }, literal("1")) }), "Not found: configmap/settings");
 });
 
-test("a question and a check without a finding show their text", async () => {
-  assert.equal(await draw({}), "Found: old");
+test("a question shows the answer, or why it was not compared", async () => {
+  assert.equal(await draw({ question: "ip", finding: { notes: [{ en: "Too early." }] } }), "Too early.");
   assert.equal(await draw({ question: "ip", finding: about("", literal("old"), undefined, "") }), "Your answer: old");
   assert.equal(await page.locator(".detail").textContent(), "Your answer: old");
 });

@@ -66,17 +66,11 @@ fn steps_can_impersonate_users_and_checks_see_their_permissions_and_requests() {
     assert_eq!(printed[printed.len() - 3..], expected);
     assert_eq!(failed(&report), ["wrong", "some", "somebody"], "{:#?}", report.checks().collect::<Vec<_>>());
     assert_eq!(
-        report.checks().find(|(_, check)| check.id == "some").unwrap().1.actual,
+        report.checks().find(|(_, check)| check.id == "some").unwrap().1.summary().en,
         "user bob: list pods: allowed (wanted forbidden), groups: dev"
     );
     let wrong = report.checks().find(|(_, check)| check.id == "wrong").unwrap().1;
-    assert_eq!(
-        (&*wrong.expected, &*wrong.actual),
-        (
-            "user bob: delete deployments.apps: allowed",
-            "user bob: delete deployments.apps: forbidden (wanted allowed)"
-        )
-    );
+    assert_eq!(wrong.summary().en, "user bob: delete deployments.apps: forbidden (wanted allowed)");
 }
 
 #[test]
@@ -152,7 +146,10 @@ fn a_killed_leader_writes_nothing() {
     assert_eq!(failed(&report), ["healed"], "{:#?}", report.checks().collect::<Vec<_>>());
     let healed = report.checks().find(|(_, check)| check.id == "healed").unwrap().1;
     assert_eq!(healed.error.as_deref(), Some("the fault scheduler has not been healed"));
-    assert_eq!(healed.error_in(labkit_text::Language::Ko), Some("scheduler 장애가 복구되지 않았습니다"));
+    assert_eq!(
+        healed.error_text().unwrap().for_language(labkit_text::Language::Ko),
+        "scheduler 장애가 복구되지 않았습니다"
+    );
 }
 
 #[test]

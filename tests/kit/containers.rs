@@ -50,8 +50,8 @@ fn check(cluster: &str, setup: &str, steps: &str, cases: &[(&str, bool, &str)]) 
     let checks: Vec<&str> = cases.iter().map(|(check, ..)| *check).collect();
     let report = grade_solution(cluster, setup, &task(&checks), steps);
     let wrong = cases.iter().zip(report.checks()).filter_map(|((check, passes, found), (_, report))| {
-        let is_right = report.verdict.is_good() == *passes && report.actual.contains(found);
-        (!is_right).then(|| format!("{check}: {:?}: {}", report.verdict, report.actual))
+        let is_right = report.verdict.is_good() == *passes && report.summary().en.contains(found);
+        (!is_right).then(|| format!("{check}: {:?}: {}", report.verdict, report.summary().en))
     });
     assert_eq!(wrong.collect::<Vec<_>>(), [""; 0]);
 }

@@ -31,11 +31,8 @@ fn a_report_is_available_as_markdown_junit_and_korean_text() {
     assert!(!report.passed());
     let unanswered = report.checks().find(|(_, check)| check.id == "new-leader").unwrap().1;
     assert_eq!((unanswered.verdict, unanswered.points), (Verdict::Failed, 0));
-    assert!(
-        !unanswered.expected.contains("etcd1") && !unanswered.expected.contains("etcd2"),
-        "{}",
-        unanswered.expected
-    );
+    let wanted = unanswered.finding.wanted_answer().unwrap().en;
+    assert!(!wanted.contains("etcd1") && !wanted.contains("etcd2"), "{wanted}");
     assert!(report.to_markdown(Language::En).contains("| You named the new leader | ✗ failed | 0/2 |"));
     assert!(report.to_junit().contains("tests=\"8\" failures=\"3\""));
     let korean = report.to_text(Language::Ko, 80);

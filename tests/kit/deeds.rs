@@ -24,8 +24,8 @@ fn check(cluster: &str, setup: &str, steps: &[&str], checks: &[(&str, Option<&st
         &steps,
     );
     assert!(report.steps.iter().all(|step| step.error.is_none()), "{:?}", report.steps);
-    let found = report.checks().map(|(_, found)| (found.points == 0).then_some(found.actual.as_str()));
-    let wrong = checks.iter().zip(found).filter(|((_, expected), found)| found != expected);
+    let found = report.checks().map(|(_, found)| (found.points == 0).then(|| found.summary().en));
+    let wrong = checks.iter().zip(found).filter(|((_, expected), found)| found.as_deref() != *expected);
     assert_eq!(Vec::from_iter(wrong.map(|((check, _), found)| format!("{check}: {found:?}"))), [""; 0]);
 }
 
@@ -148,7 +148,7 @@ fn a_restart_is_neither_a_change_nor_an_outage() {
         &task(&checks(None, None).map(|(check, _)| check)),
         &steps.map(|step| format!("\n  - {step}")).concat(),
     );
-    let actual: Vec<&str> = report.checks().map(|(_, check)| check.actual.as_str()).collect();
+    let actual: Vec<String> = report.checks().map(|(_, check)| check.summary().en).collect();
     assert_eq!(actual[0], rule);
     assert!(
         actual[1]

@@ -34,7 +34,7 @@ fn check(cluster: &str, scripts: &[(&str, &str)], cases: &[(&str, &str)]) -> Rep
     assert_eq!(report.bugs, Vec::<String>::new());
     let mut mistakes = Vec::new();
     for ((written, expected), check) in cases.iter().zip(&report.tasks[0].checks) {
-        let found = check.finding.as_ref().map(|finding| finding.summary().en).unwrap_or_default();
+        let found = check.finding.summary().en;
         if !found.contains(expected) || found.is_empty() != expected.is_empty() || found.len() > 500 {
             mistakes.push(format!("{written}\n  {found}"));
         }
@@ -61,7 +61,7 @@ fn a_file_is_judged_by_its_lines_and_its_text() {
         ("file: {in: node/worker1, path: /root/huge, lines: 1}", "more than 1 MiB"),
     ];
     let report = check(WORKER, &[("setup.sh", setup)], &cases);
-    let command = report.tasks[0].checks[7].finding.as_ref().unwrap().command.as_deref();
+    let command = report.tasks[0].checks[7].finding.command.as_deref();
     assert_eq!(command, Some("labkit node worker1 -- cat /root/list"));
 }
 

@@ -12,8 +12,8 @@ use crate::{graded, lab_from_yaml, task};
 const STORE: &str = "cluster: {etcd: {}, apiServer: {}}";
 const MENU: &str = "create configmap menu --from-literal tea=green";
 
-fn actual(report: &Report) -> Vec<&str> {
-    report.checks().map(|(_, check)| check.actual.as_str()).collect()
+fn actual(report: &Report) -> Vec<String> {
+    report.checks().map(|(_, check)| check.summary().en).collect()
 }
 
 /// The student's work in the finding of each check.
@@ -23,7 +23,7 @@ fn work(report: &Report) -> Vec<String> {
         format!("{}{}", subject.name.en, facts.collect::<String>())
     };
     let of_finding = |finding: &Finding| finding.work.iter().map(of_subject).collect::<Vec<_>>().join("; ");
-    report.checks().map(|(_, check)| check.finding.as_ref().map(of_finding).unwrap_or_default()).collect()
+    report.checks().map(|(_, check)| of_finding(&check.finding)).collect()
 }
 
 /// The checks of a report as text, as Markdown and as JSON. The steps are left out, because they are the student's own.

@@ -55,8 +55,8 @@ pub(crate) fn check(fields: &str, commands: &[&str], cases: &[(&str, &str)]) {
     let checks = Vec::from_iter(cases.iter().map(|(check, _)| format!("title: T, {check}")));
     let report = report(fields, "", &Vec::from_iter(checks.iter().map(String::as_str)), commands);
     let wrong = cases.iter().zip(report.checks()).filter_map(|((check, failure), (_, found))| {
-        let is_right = found.verdict.is_good() == failure.is_empty() && found.actual.contains(failure);
-        (!is_right).then(|| format!("{check}: {:?}: {}", found.verdict, found.actual))
+        let is_right = found.verdict.is_good() == failure.is_empty() && found.summary().en.contains(failure);
+        (!is_right).then(|| format!("{check}: {:?}: {}", found.verdict, found.summary().en))
     });
     assert_eq!(Vec::from_iter(wrong), [""; 0]);
 }
@@ -410,7 +410,7 @@ fn reach_names_the_target_port_only_of_the_students_own_service() {
         &checks,
         &["expose deploy/web --name=own --port=80 --target-port=81"],
     );
-    let found = Vec::from_iter(report.checks().map(|(_, check)| &check.actual));
+    let found = Vec::from_iter(report.checks().map(|(_, check)| check.summary().en));
     assert!(found[0].contains("leads to: port 81 of a pod") && !found[1].contains("port 81"), "{found:?}");
 }
 
@@ -421,7 +421,7 @@ fn a_request_to_a_port_that_the_students_service_lacks_names_that_port() {
     let report =
         report(&fields, "", &[check], &["expose deploy/web --name=own --port=8080 --target-port=80"]);
     let (_, check) = report.checks().next().unwrap();
-    assert!(check.actual.contains(".spec.ports[*].port: 8080"), "{}", check.actual);
+    assert!(check.summary().en.contains(".spec.ports[*].port: 8080"), "{}", check.summary().en);
 }
 
 #[test]

@@ -261,7 +261,7 @@ fn deeds_still_count_after_their_writes_and_messages_are_dropped() {
     });
     let checks: Vec<_> = report.checks().map(|(_, check)| check).collect();
     assert_eq!(Vec::from_iter(checks.iter().map(|check| check.points)), [0, 1, 1, 0]);
-    assert_eq!(checks[3].actual, "configmap/early: a new object (wanted nothing)");
+    assert_eq!(checks[3].summary().en, "configmap/early: a new object (wanted nothing)");
 }
 
 #[test]

@@ -94,7 +94,7 @@ fn is_deserved(report: &Report, tasks: &[DrawnTask], label: &str) -> bool {
     for (drawn, task) in tasks.iter().zip(&report.tasks) {
         let points: u32 = task.checks.iter().map(|check| check.points).sum();
         if points != drawn.points {
-            let found: Vec<_> = task.checks.iter().map(|check| (check.points, &check.actual)).collect();
+            let found: Vec<_> = task.checks.iter().map(|check| (check.points, check.summary().en)).collect();
             problems.push(format!("{} gets {points}, not {}: {found:?}", json!(drawn.actions), drawn.points));
         }
     }

@@ -196,7 +196,7 @@ fn controller(body: &str) -> String {
 #[track_caller]
 fn check_trial(trial: &str, body: &str, expected: &str) {
     let report = graded(&lab_with(trial), &Submission::of_program("made", "keys", controller(body)), 1);
-    let actual = &report.tasks[0].checks[0].actual;
+    let actual = &report.tasks[0].checks[0].summary().en;
     assert!(actual.contains(expected) && report.bugs.is_empty(), "{actual}");
 }
 
@@ -217,7 +217,7 @@ fn a_trial_passes_with_the_version_of_its_task_or_with_the_last_one() {
     assert_eq!(first_check(&[right, idle]).points, 1);
     assert_eq!(first_check(&[idle, right, broken]).points, 1);
     assert_eq!(first_check(&[broken, right]).points, 1);
-    let actual = first_check(&[idle, right, "return;"]).actual;
+    let actual = first_check(&[idle, right, "return;"]).summary().en;
     let advice =
         "the task ended. Your last version fails this trial, too. To open it in your lab: labkit trial c0";
     assert!(actual.ends_with(advice), "{actual}");
@@ -245,10 +245,11 @@ fn an_error_that_lasts_is_the_cause_and_replaces_the_hint() {
         graded(&lab, &Submission::of_program("made", "keys", controller(body)), 1).tasks[0].checks[0].clone()
     };
     let throws = check("await create({ name: 'A' });");
-    let cause = &throws.finding.as_ref().unwrap().cause.as_ref().unwrap().en;
+    let cause = &throws.finding.cause.as_ref().unwrap().en;
     assert!(cause.starts_with("The last ") && cause.ends_with("was: create Secret A"), "{cause}");
     assert!(cause.contains("default/a all threw this error: line 4, called from line 7: Invalid"), "{cause}");
-    assert!(throws.actual.ends_with(cause) && !throws.actual.contains("unrelated"), "{}", throws.actual);
+    let found = throws.summary().en;
+    assert!(found.ends_with(cause) && !found.contains("unrelated"), "{found}");
     assert_eq!((throws.hint.is_some(), check("").hint.is_some()), (false, true));
 }
 
@@ -295,7 +296,7 @@ fn work_by_hand_earns_nothing_and_rbac_applies_to_a_program() {
     let by_hand = json!([{"kubectl": "create configmap a"}, {"kubectl": "create secret generic a"}]);
     let by_hand = Submission { steps: serde_json::from_value(by_hand).unwrap(), ..Submission::new("made") };
     assert_eq!(
-        graded(&lab, &by_hand, 1).tasks[0].checks[0].actual,
+        graded(&lab, &by_hand, 1).tasks[0].checks[0].summary().en,
         "no program is loaded yet; run labkit load keys.js"
     );
     let mut unbound = Submission::of_program("made", "keys", "const reconcile = () => {}".to_owned());
@@ -368,7 +369,7 @@ fn seeds_draw_inputs_and_a_trial_inherits_the_definitions() {
     let said = |lab: LabFolder| {
         let submission = Submission::of_program(lab.name(), "copier", source.to_owned());
         let report = labkit_replay::grade(&lab, &submission, &labkit_replay::trusted("mine", 1));
-        (report.points, report.tasks[0].checks[0].actual.clone())
+        (report.points, report.tasks[0].checks[0].summary().en)
     };
     assert_eq!(said(lab("{word: [3, 4]}")).0, 1);
     let (points, actual) = said(lab("{choice: [shop, blog, wiki, archive]}"));
@@ -402,6 +403,6 @@ fn a_trial_tries_each_combination_of_the_inputs_that_it_names() {
     }";
     let submission = Submission::of_program(lab.name(), "copier", source.to_owned());
     let report = labkit_replay::grade(&lab, &submission, &labkit_replay::trusted("mine", 1));
-    let actual = &report.tasks[0].checks[0].actual;
+    let actual = &report.tasks[0].checks[0].summary().en;
     assert!(actual.contains(r#"The inputs of this run: name = "blog", size = 1."#), "{actual}");
 }

@@ -64,7 +64,7 @@ fn a_key_with_a_lease_counts_unless_the_check_asks_for_rest() {
 #[test]
 fn a_cluster_that_never_rests_gets_a_verdict_that_names_what_keeps_changing() {
     let report = with_pod("exit 1", &["pods: {of: pod/web, are: Succeeded}"]);
-    let actual = &report.tasks[0].checks[0].actual;
+    let actual = &report.tasks[0].checks[0].summary().en;
     assert!(
         actual.contains("does not come to rest within 10 minutes, because pod/web keeps changing."),
         "{actual}"
@@ -93,7 +93,7 @@ fn a_live_lab_says_what_happens_next_and_its_cluster_stays_as_it_is() {
         let state = || (session.cluster().fingerprint(), session.cluster().world().clock().now());
         let before = state();
         let report = session.check().await;
-        let actual = &report.tasks[0].checks[0].actual;
+        let actual = &report.tasks[0].checks[0].summary().en;
         assert!(
             actual.starts_with("This holds for now, but not after 10s: pod/web: status: Error (wanted Ready), last exit code: 1"),
             "{actual}"

@@ -124,11 +124,8 @@ fn dependent_checks_are_skipped_and_partial_credit_is_given() {
     assert_eq!(points, [(Verdict::Failed, 6), skipped, skipped, (Verdict::Passed, 5)]);
     assert_eq!(report.failed(), ["one/a"]);
     let (_, first) = report.checks().next().unwrap();
-    assert_eq!(
-        (first.expected.as_str(), first.actual.as_str()),
-        ("key tee: any value", r#"key tee: nothing (wanted any value), similar: "tea""#)
-    );
-    assert_eq!(report.tasks[0].checks[1].actual, "this check waits for “A”");
+    assert_eq!(first.summary().en, r#"key tee: nothing (wanted any value), similar: "tea""#);
+    assert_eq!(report.tasks[0].checks[1].summary().en, "this check waits for “A”");
 }
 
 #[test]
@@ -141,7 +138,7 @@ fn a_violated_check_says_when_it_failed_and_what_was_there_then() {
         etcd: {keys: [{key: x, count: 0}]}
         says: [{when: 'elapsed < 75.0', en: The key is there.}, It is gone.]";
     let report = task("", checks, "\n  - {at: 70s, etcdctl: put x 1}\n  - {at: 80s, etcdctl: del x}");
-    let actual = &report.tasks[0].checks[0].actual;
+    let actual = &report.tasks[0].checks[0].summary().en;
     assert_eq!(actual, r#"The key is there. This failed 1m10s into the task: key x: "1" (wanted nothing)"#);
     assert!(report.to_markdown(labkit_text::Language::En).contains("| Kept | ✗ failed | rule |"));
 }

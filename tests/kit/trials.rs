@@ -13,8 +13,8 @@ const NODES: &str =
 const COMES_BACK: &str = "trial: {does: We deleted the pods., steps: [{delete: {kind: Pod, labelSelector: app=web}}, {wait: 5s}], \
     checks: [{id: back, title: A pod is back, eventually: 30s, count: {of: {kind: Pod, labelSelector: app=web}, atLeast: 1}}]}";
 
-fn actual(report: &Report) -> Vec<(u32, &str)> {
-    report.checks().map(|(_, check)| (check.points, check.actual.as_str())).collect()
+fn actual(report: &Report) -> Vec<(u32, String)> {
+    report.checks().map(|(_, check)| (check.points, check.summary().en)).collect()
 }
 
 #[test]
@@ -29,7 +29,7 @@ fn a_trial_tells_a_deployment_from_a_pod_and_leaves_no_trace() {
     assert_eq!((&tried.timeline, tried.virtual_ms), (&untried.timeline, untried.virtual_ms));
     let failure = "A trial in a copy of your cluster: We deleted the pods. Not met: “A pod is back” \
                    pods -l app=web: 0 (wanted at least 1)";
-    assert_eq!(actual(&grade(COMES_BACK, pod)), [(0, failure)]);
+    assert_eq!(actual(&grade(COMES_BACK, pod)), [(0, failure.to_owned())]);
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn a_trial_that_cannot_end_or_begin_gives_its_reason() {
         format!("trial: {{does: D., steps: [{step}], checks: [{{id: c, title: C, changed: {{key: a}}}}]}}")
     };
     let reason = |step: &str, steps: &str| {
-        actual(&grade_solution("{etcd: {members: 3}}", " []", &task(&[&trial(step)]), steps))[0].1.to_owned()
+        actual(&grade_solution("{etcd: {members: 3}}", " []", &task(&[&trial(step)]), steps)).remove(0).1
     };
     assert!(
         reason("{wait: 1h}", " []")

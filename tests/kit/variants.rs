@@ -40,8 +40,11 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
     let work = submission(json!([create("ConfigMap", "m", json!({"code": "7"}))]));
     let mut checks =
         grade(&lab, &work, &GradeOptions { seed: 1, ..GradeOptions::default() }).tasks.remove(0).checks;
-    assert_eq!(checks.pop().unwrap().expected, format!("configmap/{color}: this object"));
-    let found: Vec<&str> = checks.iter().take(4).map(|check| check.actual.as_str()).collect();
+    assert_eq!(
+        checks.pop().unwrap().summary().en,
+        format!("configmap/{color}: nothing (wanted this object)")
+    );
+    let found: Vec<String> = checks.iter().take(4).map(|check| check.summary().en).collect();
     let expected = [
         r#"configmap/m: .data.code: "7""#,
         "configmap/m: .data.***: nothing",
@@ -53,7 +56,7 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
     assert!(!all.contains(&code) && !all.contains(&color), "{all}");
     let for_author =
         grade(&lab, &work, &GradeOptions { seed: 1, reveal_answers: true, ..GradeOptions::default() });
-    assert!(for_author.tasks[0].checks[0].expected.contains(&code));
+    assert!(for_author.tasks[0].checks[2].summary().en.contains(&code));
 }
 
 #[test]
@@ -92,7 +95,7 @@ variants: {v: {choice: [a]}}";
     let setup = "\n  - etcdctl: put /v/a a\n  - kubectl: create configmap a --from-literal=a=a\n  - wait: 5s";
     let report = crate::grade_solution(cluster, setup, &tasks, " []");
     assert_eq!(
-        Vec::from_iter(report.checks().map(|(_, check)| check.actual.as_str())),
+        Vec::from_iter(report.checks().map(|(_, check)| check.summary().en)),
         checks.map(|(_, actual)| actual)
     );
 }

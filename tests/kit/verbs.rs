@@ -99,13 +99,12 @@ fn a_failed_check_reports_all_differences_and_the_last_error() {
       - {id: down, title: {en: D, ko: 다}, points: 1, count: {of: {kind: Node}, is: 2}}";
     let report = grade_solution(CLUSTER, " []", tasks, "\n  - {task: two, stop: apiServer/0}");
     let checks: Vec<_> = report.checks().map(|(_, check)| check).collect();
-    assert_eq!(checks[0].expected, r#"node/worker1: .metadata.labels.a: "b", .spec.unschedulable: true"#);
     assert_eq!(
-        checks[0].actual,
+        checks[0].summary().en,
         r#"node/worker1: .metadata.labels.a: nothing (wanted "b"), .spec.unschedulable: nothing (wanted true)"#
     );
     assert_eq!(checks[0].points, 1, "one of three holds");
-    assert_eq!(checks[1].actual, "pod/nobody: nothing (wanted this object)");
+    assert_eq!(checks[1].summary().en, "pod/nobody: nothing (wanted this object)");
     assert!(checks[2].error.as_ref().unwrap().contains("is not running"), "{:?}", checks[2]);
 }
 
@@ -131,20 +130,13 @@ fn a_condition_from_before_the_last_change_does_not_count() {
     let report = grade_solution(CLUSTER, " []", tasks, &steps);
     assert_eq!(report.failed(), ["one/outdated", "one/reason", "one/untyped", "one/nobody"]);
     let expected = [
-        (
-            "deployment/web: condition Available: True",
-            "deployment/web: a change that its controller has not seen yet (wanted condition Available: True)",
-        ),
-        (
-            "node/worker1: condition Ready: True, reason: Other",
-            "node/worker1: condition Ready: True (wanted True), reason: KubeletReady (wanted Other)",
-        ),
-        ("node/worker1: condition Complete: True", "node/worker1: condition Complete: nothing (wanted True)"),
-        ("pods -l app=other: at least 1", "pods -l app=other: nothing (wanted at least 1)"),
+        "deployment/web: a change that its controller has not seen yet (wanted condition Available: True)",
+        "node/worker1: condition Ready: True (wanted True), reason: KubeletReady (wanted Other)",
+        "node/worker1: condition Complete: nothing (wanted True)",
+        "pods -l app=other: nothing (wanted at least 1)",
     ];
-    let found = report.tasks[0].checks[2..]
-        .iter()
-        .map(|check| (&*check.expected, check.actual.lines().next().unwrap()));
+    let found =
+        report.tasks[0].checks[2..].iter().map(|check| check.summary().en.lines().next().unwrap().to_owned());
     assert_eq!(Vec::from_iter(found), expected);
 }
 
@@ -411,7 +403,7 @@ fn an_answer_that_equals_a_text_does_not_differ_from_it() {
 }
 
 #[test]
-fn the_expression_of_a_failed_check_is_only_in_the_json() {
+fn the_expression_of_a_failed_check_is_in_no_report() {
     use labkit_replay::{GradeOptions, grade};
     use labkit_text::Language;
     let tasks =
@@ -424,8 +416,8 @@ fn the_expression_of_a_failed_check_is_only_in_the_json() {
             assert!(!shown.contains("77"), "{shown}");
         }
         let check = &report.tasks[0].checks[0];
-        assert_eq!((&*check.expected, &*check.actual), ("etcd.term == 77", "etcd: .term: 2"));
-        assert_eq!(check.expects_code, !reveal_answers);
+        assert_eq!(check.summary().en, "etcd: .term: 2");
+        assert!(!report.to_json().contains("== 77"));
     }
 }
 
@@ -447,13 +439,16 @@ fn the_first_sentence_of_the_author_that_applies_is_shown() {
       - {id: output, title: O, points: 1, exec: {in: {node: worker1}, command: echo 3, exitCode: 1}, says: ["${output} run."]}
       - {id: none, title: N, points: 1, cel: {cel: "node.spec.foo == 1", objects: {node: {kind: Node, name: worker1}}}, says: [{when: "false", en: Never.}]}"#;
     let checks = grade_solution(CLUSTER, " []", tasks, " []").tasks.remove(0).checks;
-    assert_eq!(checks[0].actual, "It is on none of worker1, worker2; see ${HOME}. pod/web: nothing");
-    assert_eq!(checks[0].actual_in(labkit_text::Language::Ko), "노드 2가 비어 있습니다. pod/web: 없음");
+    assert_eq!(checks[0].summary().en, "It is on none of worker1, worker2; see ${HOME}. pod/web: nothing");
     assert_eq!(
-        checks[1].actual,
+        checks[0].summary().for_language(labkit_text::Language::Ko),
+        "노드 2가 비어 있습니다. pod/web: 없음"
+    );
+    assert_eq!(
+        checks[1].summary().en,
         r#"3 run. node/worker1: exit code of labkit's test: 0 (wanted 1), output of labkit's test: "3""#
     );
-    assert_eq!(checks[2].actual, "node/worker1: .spec.foo: nothing");
+    assert_eq!(checks[2].summary().en, "node/worker1: .spec.foo: nothing");
     assert_eq!(checks[2].error, None, "a student reads no error of CEL");
 }
 

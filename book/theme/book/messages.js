@@ -55,29 +55,11 @@ export function fillIn(message, values) {
 export const dateAndTime = (date) => date.toLocaleString(language, { dateStyle: "medium", timeStyle: "short" });
 
 /**
- * Picks the language of the page from a text that a lab has sent.
+ * Picks the language of the page from a text that a lab has sent, else another of its regions, else English.
  * @param {{ en: string } & Partial<Record<string, string>> | null} [text]
  */
 export function localized(text) {
-  return (text && (closest(text) ?? text.en)) ?? "";
-}
-
-/**
- * Returns the value for the language of the page, else for another of its regions.
- * @template Value
- * @param {Record<string, Value>} byLanguage
- */
-function closest(byLanguage) {
-  const related = Object.keys(byLanguage).find((tag) => tag.split("-")[0] === language.split("-")[0]);
-  return byLanguage[language] ?? byLanguage[related ?? language];
-}
-
-/**
- * Returns what a check expected and found.
- * @typedef {{ expected?: string, actual: string, error?: string | null }} CheckValues
- * @param {CheckValues & { inKorean?: CheckValues | null, inOtherLanguages?: Record<string, CheckValues> }} check
- * @returns {CheckValues}
- */
-export function localizedValues(check) {
-  return closest({ ko: check.inKorean, ...check.inOtherLanguages }) ?? check;
+  if (!text) return "";
+  const related = Object.keys(text).find((tag) => tag.split("-")[0] === language.split("-")[0]);
+  return text[language] ?? text[related ?? "en"] ?? "";
 }

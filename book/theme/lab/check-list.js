@@ -1,10 +1,10 @@
 // Draws checks, with what labkit found. Like `labkit watch`, a list shows the advice of the first check that does not pass.
 
 import { wholeWords } from "../book/code.js";
-import { localized, localizedValues, plural, t } from "../book/messages.js";
+import { localized, plural, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, icon, prose, proseWithLines } from "./controls.js";
-import { findingLine, findingView } from "./finding.js";
+import { findingLine, findingView, textOf } from "./finding.js";
 import { isMissing, passes, verdictOf } from "./step.js";
 
 /** @import { CheckView } from "./protocol" */
@@ -73,22 +73,19 @@ export function verdictMark(verdict) {
   return mark;
 }
 
-/** @param {CheckView} check */
-const labelOfFinding = ({ question }) => (question ? t("Your answer", { context: "field" }) : t("Found"));
+const YOUR_ANSWER = t("Your answer", { context: "field" });
 
-/** Returns what labkit found instead of the expected state, as text. @param {CheckView} check */
-const actualOf = (check) => (check.shows.actual ? localizedValues(check).actual : "");
-
-/** An answer needs no finding. @param {CheckView} check */
-const findingOf = ({ finding, question }) => (question ? undefined : finding);
+/** Returns the answer that a check has rejected, with any remarks on further lines. @param {CheckView} check */
+function answerOf({ question, finding: { subjects, notes = [], cause } }) {
+  if (!question || !subjects) return "";
+  return [textOf(subjects[0].facts[0].found), ...notes.map(localized), localized(cause)].filter(Boolean).join("\n");
+}
 
 /** Returns one line about an open check. @param {CheckView} check */
 export function shortFinding(check) {
   if (!isMissing(check)) return [];
-  const finding = findingOf(check);
-  if (finding) return findingLine(finding).filter(Boolean);
-  const [line] = actualOf(check).split("\n");
-  return line ? prose(`${labelOfFinding(check)}: ${line}`) : [];
+  const [answer] = answerOf(check).split("\n");
+  return answer ? prose(`${YOUR_ANSWER}: ${answer}`) : findingLine(check.finding).filter(Boolean);
 }
 
 /** Returns the button that leads to the question or the trial of an open check. @param {CheckView} check @param {CheckActions} actions */
@@ -111,17 +108,11 @@ function score({ points, pointsMax, instructorPoints }) {
 
 /** @param {CheckView} check */
 function details(check) {
-  const { expected = "", actual, error } = localizedValues(check);
-  if (check.verdict === "skipped") return [element("p", { class: "detail" }, ...prose(actual))];
+  const { verdict, finding, error } = check;
+  if (verdict === "skipped") return [element("p", { class: "detail" }, ...prose(localized(finding.context?.[0])))];
   if (!isMissing(check)) return [];
-  const failure = detail(t("Error"), error ?? check.error ?? "");
-  const finding = findingOf(check);
-  if (finding) return [findingView(finding, { hasTerminal: true }), failure];
-  return [
-    detail(t("Expected"), check.shows.expected && !check.question ? expected : ""),
-    detail(labelOfFinding(check), actualOf(check)),
-    failure,
-  ];
+  const found = detail(YOUR_ANSWER, answerOf(check)) || findingView(finding, { hasTerminal: true });
+  return [found, detail(t("Error"), localized(error))];
 }
 
 /** @param {string} label @param {string} text */

@@ -94,7 +94,7 @@ function factView({ label, found, wanted }) {
 const isMarked = (datum) => datum?.type === "literal" && Boolean(datum.value.mark);
 
 /** @param {Datum} datum */
-function textOf(datum) {
+export function textOf(datum) {
   if (datum.type === "literal") return datum.value.text;
   if (datum.type === "words") return localized(datum.value);
   return datum.type === "hidden" ? t("(for you to find)") : t("nothing", { context: "found or wanted" });

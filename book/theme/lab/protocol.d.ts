@@ -410,7 +410,6 @@ export type TaskView = {
 /** How far the student has got with a task. In an exam, all tasks stay open. */
 export type TaskState = "open" | "stepsLeft" | "done" | "skipped";
 
-/** Has only the languages in which a value differs from English. Korean has a field of its own in the JSON. */
 export type CheckView = {
   id: string;
   title: Text;
@@ -423,32 +422,18 @@ export type CheckView = {
   unanswered: string | null;
   /** Whether the check fails now, but will pass as soon as the cluster reaches the expected state. */
   canStillPass: boolean;
-  /** In English. */
-  expected: string;
-  /** Whether `expected` is an expression or a command of the lab file. */
-  expectsExpression?: boolean;
-  /** Whether `expected` describes messages or requests. They may contain the answer to a question. */
-  expectsMessages?: boolean;
-  actual: string;
-  inKorean?: Values | null;
-  inOtherLanguages?: Record<string, Values>;
-  /** The facts about a failure. A lab of an earlier version sends only `expected` and `actual`. */
-  finding?: Finding | null;
-  error: string | null;
+  /** Why the check does not pass. It is empty if it does. */
+  finding: Finding;
+  error: Text | null;
   hint: Text | null;
   /** Id of the question whose answer this check evaluates. */
   question?: string | null;
-  /** The values that explain a failure. A lab of an earlier version does not send this. */
-  shows?: ShownValues | null;
   /** Whether `labkit trial` can open the run of this check. */
   isTrial?: boolean;
 };
 
 /** Result of a check. */
 export type Verdict = "passed" | "failed" | "skipped" | "notYet" | "soFar";
-
-/** The expected and the actual value of a check, and its error, in one language. */
-export type Values = { expected: string; actual: string; error?: string | null };
 
 export type Finding = {
   /** The sentence of the lab's author. */
@@ -492,8 +477,6 @@ export type Literal = {
   /** The start and the end of the part that differs from the other value, in characters. */
   mark?: Array<number> | null;
 };
-
-export type ShownValues = { expected: boolean; actual: boolean };
 
 export type Question = {
   /** The id that `labkit answer` takes. */
@@ -557,10 +540,8 @@ export type LostPoints = {
   title: Text;
   live: number;
   graded: number;
-  /** What the graded run found, in English. */
-  actual: string;
-  inKorean?: Values | null;
-  inOtherLanguages?: Record<string, Values>;
+  /** What the graded run found. */
+  actual: Text;
   /** Steps that succeeded in the running lab but failed in grading, with the error. */
   failedSteps?: Array<string>;
   /** The first step that had another result in grading. */

@@ -1,6 +1,6 @@
 // The button and the dialog that grade the reader's work and download the submission. Counterpart: `labkit submit`.
 
-import { localized, localizedValues, plural, t } from "../book/messages.js";
+import { localized, plural, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { questionOfReview } from "../engine/edition.js";
 import { button, download, messageOf, openDialog, prose } from "./controls.js";
@@ -95,10 +95,10 @@ function score({ points, pointsMax }) {
 
 /** @param {ExportedSubmission} submission */
 function warnings({ lost, leftOut, studentAdvice, tasksLeft, exam }) {
-  const texts = lost.map(({ title, live, graded, ...values }) =>
+  const texts = lost.map(({ title, live, graded, actual }) =>
     t(
       "“{title}” scored {live} in the running lab, but scores {graded} in grading: {actual}. Reset that task and redo it.",
-      { title: localized(title), live, graded, actual: localizedValues(values).actual },
+      { title: localized(title), live, graded, actual: localized(actual) },
     ),
   );
   // The submission contains waits instead of fast-forwards.

@@ -205,15 +205,10 @@ impl ComparedSubmission {
 }
 
 fn print_finding(screen: &Screen, check: &CheckReport) {
-    match &check.finding {
-        Some(finding) => {
-            for line in finding.lines(screen.language, screen.width.saturating_sub(FINDING_INDENT.len())) {
-                screen.print(format!("{FINDING_INDENT}{}", line.text()));
-            }
-        }
-        None => screen.print_indented(FINDING_INDENT, check.actual_in(screen.language)),
+    for line in check.finding.lines(screen.language, screen.width.saturating_sub(FINDING_INDENT.len())) {
+        screen.print(format!("{FINDING_INDENT}{}", line.text()));
     }
-    if let Some(error) = check.error_in(screen.language) {
+    if let Some(error) = check.error_text() {
         screen.print_indented(FINDING_INDENT, error);
     }
 }

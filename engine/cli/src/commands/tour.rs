@@ -117,9 +117,7 @@ impl Tour<'_> {
                 format!("{} {title}  {}/{}", screen.paint(style, mark), check.points, check.points_max),
             );
             if !check.verdict.is_good() {
-                if let Some(finding) = &check.finding {
-                    screen.print_lines(finding_lines(screen, finding, "    "));
-                }
+                screen.print_lines(finding_lines(screen, &check.finding, "    "));
                 let hint = check.hint.as_ref().map(|hint| hint.for_language(language)).unwrap_or_default();
                 screen.print_lines(row(screen, text!("hint"), hint));
             }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use labkit_checks::failed_check;
+use labkit_checks::unevaluated_check;
 use labkit_course::LabFolder;
 use labkit_live::Snapshot;
 use labkit_live::session::{Session, boot_cluster};
@@ -66,7 +66,12 @@ fn problems(lab: &LabFolder, pause: Duration) -> Vec<String> {
     reports.push(("graded", graded));
     for (way, report) in reports {
         if let Some((task, check)) = report.checks().find(|(_, check)| !check.verdict.is_good()) {
-            problems.push(format!("{way}: {} points: {task}/{}: {}", report.points, check.id, check.actual));
+            problems.push(format!(
+                "{way}: {} points: {task}/{}: {}",
+                report.points,
+                check.id,
+                check.summary().en
+            ));
         }
         problems.extend(report.bugs);
     }
@@ -132,7 +137,8 @@ async fn solve(session: &Session, lab: &LabFolder, index: usize) {
 
 /// No step of a solution may look like a mistake, even while all checks still fail.
 fn note_false_alarm(session: &Session) {
-    let checks: Vec<_> = session.task().checks.iter().map(failed_check).collect();
+    let checks: Vec<_> =
+        session.task().checks.iter().map(|check| unevaluated_check(check, "".into())).collect();
     if let Some(setback) = session.missing_object(&checks) {
         session.warn(Text::plain(format!("{FALSE_ALARM} in {}: {}", session.task().id, setback.text.en)));
     }

@@ -2,6 +2,7 @@
 
 use std::process::Stdio;
 
+use labkit_reports::finding::Finding;
 use labkit_test_host::{has, installed_client, isolated};
 use serde_json::Value;
 
@@ -85,8 +86,10 @@ fn without_a_lab_the_runs_are_compared() {
         );
         assert_eq!(report["points"] == report["pointsMax"], bug.is_empty());
         ran.exits_with(if bug.is_empty() { 0 } else { 1 });
+        let summary =
+            |finding: &Value| serde_json::from_value::<Finding>(finding.clone()).unwrap().summary().en;
         Vec::from_iter(
-            checks.filter(|check| check["verdict"] == "failed").map(|check| check["actual"].to_string()),
+            checks.filter(|check| check["verdict"] == "failed").map(|check| summary(&check["finding"])),
         )
     };
     assert_eq!(compare(""), [""; 0]);

@@ -308,10 +308,9 @@ pub(crate) fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language
         points_max: check.points_max.into(),
         verdict: check.verdict,
         label: check.verdict.word(language),
-        unmet: !check.verdict.is_good(),
-        expected: check.expected_in(language).to_owned(),
-        actual: check.actual_in(language).to_owned(),
-        error: check.error_in(language).map(str::to_owned),
+        expected: check.finding.wanted_answer().map(|wanted| wanted.in_language(language)),
+        actual: check.summary().in_language(language),
+        error: check.error_text().map(|error| error.in_language(language)),
     });
     RunPage {
         points: report.points.into(),

@@ -150,9 +150,8 @@ pub struct ResultRow {
     pub verdict: Verdict,
     /// The verdict as a word.
     pub label: String,
-    /// Whether the expected and the actual value are shown.
-    pub unmet: bool,
-    pub expected: String,
+    /// The correct answer to a question that has failed.
+    pub expected: Option<String>,
     pub actual: String,
     pub error: Option<String>,
 }

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use clap::Command;
+use labkit_reports::finding::{Fact, Finding};
 use labkit_reports::picture::Excerpt;
-use labkit_reports::report::Report;
+use labkit_reports::report::{Report, TaskReport};
+use labkit_text::Text;
 use serde_json::{Value, json};
 
 use crate::chapters::Contents;
@@ -131,17 +133,21 @@ fn lab(language: Language) -> LabPage {
 
 /// Returns a run in which the first of two checks has passed.
 fn run(passed: &str, failed: &str) -> ReferenceRun {
+    let finding =
+        Finding::about("", vec![Fact::new("", Text::plain("etcd1 <dead>")).wanting(Text::plain("etcd3"))]);
     let checks = json!([
         {
             "id": "no-write-lost", "title": passed, "points": 6, "pointsMax": 6, "verdict": "passed",
-            "expected": "0 lost", "actual": "0 lost of 120", "atMs": 0,
+            "atMs": 0,
         },
         {
             "id": "new-leader", "title": failed, "points": 0, "pointsMax": 4, "verdict": "failed",
-            "expected": "etcd3", "actual": "etcd1 <dead>", "atMs": 0,
+            "finding": finding, "atMs": 0,
         },
     ]);
-    let tasks = serde_json::from_value(json!([{"id": "survive", "checks": checks}])).unwrap();
+    let mut tasks: Vec<TaskReport> =
+        serde_json::from_value(json!([{"id": "survive", "checks": checks}])).unwrap();
+    tasks[0].checks[0].observed = Text::plain("0 lost of 120");
     let messages = messages();
     let excerpt = Excerpt::of_report(&messages).into();
     ReferenceRun {

@@ -295,11 +295,6 @@ impl Check {
             || self.inner().iter().any(|check| check.reads_variable(variable))
     }
 
-    /// Whether the expected value is an expression or a command.
-    pub fn expects_code(&self) -> bool {
-        self.as_verb().code().is_some()
-    }
-
     /// Lets the findings of the check show everything, as they do after an exam.
     pub fn hide_nothing(&mut self) {
         self.secrets = Secrets::default();

@@ -95,11 +95,6 @@ pub trait CheckVerb: Send + Sync {
     /// Reports mistakes in the check that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.
     fn validate(&self, _at: &str, _validator: &mut Validator<'_>) {}
 
-    /// The expression or the command that the check runs. Only the lab's author is shown it.
-    fn code(&self) -> Option<&str> {
-        None
-    }
-
     /// Whether the check forbids something. A failure is then a mistake, not work that remains to be done.
     fn is_prohibition(&self) -> bool {
         false

@@ -73,5 +73,5 @@ pub use verbs::answer::{
 pub use verbs::cel::CelCheck;
 pub use verbs::ingress_routes::Route;
 pub use verbs::outcomes::{ANY, shared_paths};
-pub use verdicts::{failed_check, judge_after_windows, judge_now, judge_once, verdicts};
+pub use verdicts::{judge_after_windows, judge_now, judge_once, unevaluated_check, verdicts};
 pub use work_ahead::WorkAhead;

@@ -221,7 +221,7 @@ fn excerpt(command: &str) -> String {
 /// Leaves each piece of work only in the first finding of a task that has it.
 pub(crate) fn show_work_once(reports: &mut [CheckReport]) {
     let mut shown: Vec<Subject> = Vec::new();
-    for finding in reports.iter_mut().filter_map(|report| report.finding.as_mut()) {
+    for finding in reports.iter_mut().map(|report| &mut report.finding) {
         finding.work.retain(|subject| !shown.contains(subject));
         shown.extend(finding.work.iter().cloned());
     }

@@ -244,7 +244,7 @@ impl Outcome {
     fn add_program_failure(&mut self, program: &ProgramUnderTest<'_>) {
         let programs = program.run.simulation().programs();
         let failed_check = self.checks.iter().flatten().find(|check| check.verdict == Verdict::Failed);
-        let failure = failed_check.map(CheckReport::actual_text);
+        let failure = failed_check.map(CheckReport::summary);
         if let Some(end) = programs.end(program.name) {
             // A program that has ended is the cause of whatever else has failed.
             self.checks = Err(Text::joined([end].iter().chain(&failure), "\n"));
@@ -434,8 +434,11 @@ fn introduction(trial: &TrialCheck, run: Option<&Run>, does: &Text) -> Text {
 
 /// Returns the finding of one of a trial's checks, if it has failed.
 fn failure_of(check: &Check, report: CheckReport) -> Option<Finding> {
+    if report.verdict != Verdict::Failed {
+        return None;
+    }
     // The student's kubectl cannot reach the cluster of a trial.
-    let finding = Finding { command: None, ..report.finding? };
+    let finding = Finding { command: None, ..report.finding };
     if check.has_generated_title {
         return Some(finding);
     }

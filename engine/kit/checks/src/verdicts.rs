@@ -8,7 +8,7 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Shared, join_all};
 use labkit_api::duration::format_duration;
 use labkit_notation::duration::millis;
-use labkit_reports::report::{CheckReport, Verdict};
+use labkit_reports::report::{CheckReport, Verdict, is_translated};
 use labkit_run::CheckResult;
 use labkit_run::findings::{Finding, with_objects_named};
 use labkit_run::state::{Audience, Run};
@@ -149,7 +149,7 @@ pub fn verdicts(task: &Task, judged: Vec<Judgement>, audience: Audience) -> Vec<
         let skipped_for: Vec<&String> = check.after_in_task().filter(|id| !has_passed(id)).collect();
         let mut report = report_of(task, check, judged, audience);
         if !skipped_for.is_empty() {
-            report = as_skipped(report, task, check, &skipped_for, audience);
+            report = as_skipped(task, check, &skipped_for, report.at_ms);
         }
         reports.push(report);
     }
@@ -157,33 +157,13 @@ pub fn verdicts(task: &Task, judged: Vec<Judgement>, audience: Audience) -> Vec<
     reports
 }
 
-/// Replaces the result in a report with the titles of the checks that have to pass first.
-fn as_skipped(
-    report: CheckReport,
-    task: &Task,
-    check: &Check,
-    skipped_for: &[&String],
-    audience: Audience,
-) -> CheckReport {
+/// Reports a check with the titles of the checks that have to pass first, instead of its result.
+fn as_skipped(task: &Task, check: &Check, skipped_for: &[&String], at_ms: u64) -> CheckReport {
     let awaited = task.checks.iter().filter(|other| skipped_for.contains(&&other.id));
     let titles: Vec<_> = awaited.map(|other| other.title.map(|title| format!("“{title}”"))).collect();
     let titles = Text::joined(&titles, ", ");
-    let expected = match &check.answer {
-        // A skipped check must not give a verdict that costs no try.
-        Some(answer) if audience != Audience::Author => answer.expected_without_verdict(),
-        _ => report.values().0,
-    };
-    let actual = text!("this check waits for {titles}");
-    let skipped = CheckReport {
-        verdict: Verdict::Skipped,
-        points: 0,
-        expects_code: check.answer.is_none(),
-        hint: None,
-        evidence: Value::Null,
-        unconfirmed: None,
-        ..report
-    };
-    skipped.with_values(&expected, &actual, None)
+    let skipped = unevaluated_check(check, text!("this check waits for {titles}"));
+    CheckReport { verdict: Verdict::Skipped, at_ms, ..skipped }
 }
 
 /// Turns a judgement into the report that a student sees, without what the check hides.
@@ -204,8 +184,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement, audience: Audience) 
     {
         finding = finding.in_context(moment_of_violation(after, audience));
     }
-    let (finding, expected) = as_shown(check, finding, passed);
-    let actual = if passed && finding.is_empty() { text!("as expected") } else { finding.summary() };
+    let mut finding = as_shown(check, finding);
     let error = error.map(|error| error.map(|error| check.secrets.mask_cluster_text(error)));
     let has_program_error = check.trial.is_some() && evidence[PROGRAM_ERROR] == true;
     let evidence =
@@ -213,18 +192,23 @@ fn report_of(task: &Task, check: &Check, judged: Judgement, audience: Audience) 
     let hides_evidence = !check.secrets.is_empty() || check.hide.is_some();
     let report = CheckReport {
         points,
-        verdict: if passed { Verdict::Passed } else { Verdict::Failed },
-        expects_code: !passed && check.answer.is_none() && audience != Audience::Author,
-        hint: if passed || has_program_error { None } else { hint_of(task, check, advice) },
         at_ms: millis(at),
         evidence: if hides_evidence { Value::Null } else { evidence },
         unconfirmed,
         ..failed_check(check)
     };
     if passed {
-        return report.with_values(&expected, &actual, None);
+        finding.facts_mut().for_each(|fact| fact.wanted = None);
+        let observed = if finding.is_empty() { text!("as expected") } else { finding.summary() };
+        return CheckReport { verdict: Verdict::Passed, observed, ..report };
     }
-    CheckReport { finding: Some(finding), ..report.with_values(&expected, &actual, error) }
+    CheckReport {
+        finding,
+        localized_error: error.clone().filter(is_translated),
+        error: error.map(String::from),
+        hint: if has_program_error { None } else { hint_of(task, check, advice) },
+        ..report
+    }
 }
 
 /// Returns the points of a check, with the penalty of a question or with partial credit.
@@ -251,23 +235,15 @@ fn moment_of_violation(after: Duration, audience: Audience) -> Text {
     }
 }
 
-/// Returns the finding without what the student has to find, and what the check has expected.
-fn as_shown(check: &Check, mut finding: Finding, passed: bool) -> (Finding, Text) {
+/// Returns the finding without what the student has to find.
+fn as_shown(check: &Check, mut finding: Finding) -> Finding {
     if check.answer.is_none()
         && let Some(hide) = check.hide
     {
         hide.apply(&mut finding);
     }
     check.secrets.with_known_words(&finding.known_words).hide_in(&mut finding);
-    let mut finding = finding.finished();
-    let expected = match check.as_verb().code() {
-        Some(code) if check.hide.is_none() => Text::plain(check.secrets.mask_check_text(code)),
-        _ => finding.summary_of_wanted(),
-    };
-    if passed {
-        finding.facts_mut().for_each(|fact| fact.wanted = None);
-    }
-    (finding, expected)
+    finding.finished()
 }
 
 /// Joins the advice about an answer with the hint of the check, or else with the task's hint for that check.
@@ -279,8 +255,13 @@ fn hint_of(task: &Task, check: &Check, advice: Option<Text>) -> Option<Text> {
     advice.into_iter().chain(hint).reduce(|advice, hint| Text::joined([&advice, &hint], " "))
 }
 
+/// A check that fails because it was not evaluated.
+pub fn unevaluated_check(check: &Check, reason: Text) -> CheckReport {
+    CheckReport { finding: Finding::not_evaluated(reason), ..failed_check(check) }
+}
+
 /// A failed check without any result.
-pub fn failed_check(check: &Check) -> CheckReport {
+fn failed_check(check: &Check) -> CheckReport {
     CheckReport {
         id: check.id.clone(),
         title: check.title.clone(),
@@ -288,12 +269,10 @@ pub fn failed_check(check: &Check) -> CheckReport {
         points_max: check.points,
         instructor_points: check.answer.as_ref().and_then(|answer| answer.instructor_points),
         verdict: Verdict::Failed,
-        expected: String::new(),
-        expects_code: false,
-        actual: String::new(),
-        translations: Default::default(),
-        finding: None,
+        finding: Finding::default(),
+        observed: Text::default(),
         error: None,
+        localized_error: None,
         hint: None,
         at_ms: 0,
         evidence: Value::Null,

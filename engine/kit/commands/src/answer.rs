@@ -8,7 +8,7 @@ use labkit_live::protocol::{Client, requests};
 use labkit_notation::document::did_you_mean;
 use labkit_reports::report::Verdict;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_text::{Language, Text, text};
+use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -96,7 +96,7 @@ pub async fn record_answer(screen: &Screen, lab: &dyn Client, first: &str, words
         screen.print_json(&JsonOutput { id, value: &value });
         return Ok(Exit::Passed);
     }
-    screen.print_prose(describe_outcome(id, &value, is_task_done, checked.as_ref(), screen.language));
+    screen.print_prose(describe_outcome(id, &value, is_task_done, checked.as_ref()));
     Ok(Exit::Passed)
 }
 
@@ -106,7 +106,6 @@ fn describe_outcome(
     value: &Value,
     is_task_done: Option<bool>,
     checked: Option<&CheckResults>,
-    language: Language,
 ) -> Text {
     let checks = checked.iter().flat_map(|checked| &checked.tasks).flat_map(|task| &task.checks);
     let checks: Vec<_> = checks.filter(|check| check.question.as_deref() == Some(id)).collect();
@@ -127,7 +126,7 @@ fn describe_outcome(
     if let Some(check) = checks.first()
         && check.verdict == Verdict::Skipped
     {
-        let (_, reason) = check.expected_and_actual(language);
+        let reason = check.finding.summary();
         return text!(
             "Recorded: {id} is {value}. It is not checked yet: {reason}. Run labkit check to see what is missing."
         );

@@ -341,6 +341,7 @@ pub fn differs(one: &CheckResults, other: &CheckResults) -> bool {
 #[cfg(test)]
 mod tests {
     use labkit_live::protocol::replies::{CheckView, TaskState, TaskView};
+    use labkit_reports::finding::{Fact, Finding};
     use labkit_reports::report::Verdict;
     use labkit_screen::Terminal;
     use labkit_text::Language;
@@ -360,7 +361,13 @@ mod tests {
     fn update(verdict: Verdict) -> CheckUpdate {
         let text = |text: &str| Text::plain(text);
         let check = |id: &str| CheckView {
-            finding: None,
+            finding: Finding::about(
+                "",
+                vec![
+                    Fact::new("", text("nothing"))
+                        .wanting(text("this and that, and much more of it than fits into one line")),
+                ],
+            ),
             id: id.to_owned(),
             title: text("A check with a title that takes some room"),
             points: 0,
@@ -369,12 +376,8 @@ mod tests {
             verdict,
             unanswered: None,
             can_still_pass: false,
-            expected: "this and that, and much more of it than fits into one line".to_owned(),
             question: None,
-            shows: labkit_live::protocol::replies::ShownValues { expected: true, actual: true },
             is_trial: false,
-            actual: "nothing".to_owned(),
-            translations: Default::default(),
             error: None,
             hint: None,
         };
@@ -457,7 +460,7 @@ mod tests {
     fn changes_of_found_values_are_ignored() {
         let mut same = update(Verdict::NotYet).checked;
         let other = update(Verdict::Passed).checked;
-        same.tasks[0].checks[0].actual = "something else".to_owned();
+        same.tasks[0].checks[0].finding = Finding::of_note("something else");
         assert!(!differs(&update(Verdict::NotYet).checked, &same));
         assert!(differs(&same, &other));
     }

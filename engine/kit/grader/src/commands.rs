@@ -12,7 +12,8 @@ use labkit_course::{LabFolder, MemoryFiles};
 use labkit_operator_trials::process_tree::Usage;
 use labkit_operator_trials::{Bench, BenchOptions, JOBS, PATIENCE_SECONDS, Selection, try_lab};
 use labkit_replay::report::empty;
-use labkit_reports::report::{Outcome, Work};
+use labkit_reports::finding::Finding;
+use labkit_reports::report::{CheckReport, Outcome, Work};
 use labkit_run::program_cases::GRADING_SEEDS;
 use labkit_sim::Seed;
 use labkit_text::{Language, Text, text};
@@ -130,7 +131,7 @@ fn grade(lab: &LabFolder, job: Job, interrupted: &AtomicBool) -> Result<Answer, 
             let found = tried.checks().find(|(task_id, other)| *task_id == task.id && other.id == check.id);
             *check = match found {
                 Some((_, result)) => result.clone(),
-                None => check.clone().with_values(&Text::default(), &not_tried, None),
+                None => CheckReport { finding: Finding::not_evaluated(not_tried.clone()), ..check.clone() },
             };
         }
     }

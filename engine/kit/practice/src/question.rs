@@ -98,10 +98,7 @@ impl QuestionResult {
         let report = grade(lab, &submission, &options);
         let checks = report.checks().map(|(_, check)| check);
         let failed = checks.filter(|check| !check.verdict.is_good() && check.verdict != Verdict::Skipped);
-        let misses = failed.map(|check| Miss {
-            title: check.title.clone(),
-            finding: check.finding.clone().unwrap_or_default(),
-        });
+        let misses = failed.map(|check| Miss { title: check.title.clone(), finding: check.finding.clone() });
         let (drawn, _) = lab.draw_variants(Seed(seed));
         Ok(QuestionResult {
             points: report.points,

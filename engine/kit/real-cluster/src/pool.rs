@@ -312,7 +312,7 @@ impl ClusterPool {
         let problem = text!(
             "the lab's own solution fails the check {id} there: {actual}",
             id = check.qualified_id(task),
-            actual = check.actual_text()
+            actual = check.summary()
         );
         Err(NoGrade::Cluster { context: context.to_owned(), error: ClusterError::Unhealthy(problem) })
     }

@@ -38,7 +38,7 @@ pub(crate) fn add_refusals(report: &mut Report, script: &Script) {
         refusals.iter().find(|refusal| object.names(refusal.object))
     };
     for check in report.tasks.iter_mut().flat_map(|task| &mut task.checks) {
-        let Some(mut finding) = check.finding.clone() else { continue };
+        let mut finding = check.finding.clone();
         let mut subjects = finding.subjects.iter_mut();
         let Some((refusal, subject)) = subjects.find_map(|subject| Some((refusal_of(subject)?, subject)))
         else {
@@ -52,7 +52,7 @@ pub(crate) fn add_refusals(report: &mut Report, script: &Script) {
         // The cause repeats the error of the step.
         let is_repeated = |fact: &Fact| fact.found.text().en.starts_with(refusal.file);
         finding.work.retain(|work| !work.facts.iter().any(is_repeated));
-        check.replace_finding(finding);
+        check.finding = finding.finished();
     }
 }
 

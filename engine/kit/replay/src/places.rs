@@ -2,7 +2,7 @@
 
 use labkit_course::{Lab, Submission};
 use labkit_reports::finding::Finding;
-use labkit_reports::report::{Report, Verdict};
+use labkit_reports::report::Report;
 use labkit_steps::Step;
 
 /// Maximum number of places for one check.
@@ -11,7 +11,7 @@ const PLACES_MAX: usize = 3;
 pub(crate) fn add_places(report: &mut Report, lab: &Lab, submission: &Submission) {
     let objects: Vec<_> = submission.steps.iter().filter_map(Step::found_object).collect();
     let reports = report.tasks.iter_mut().flat_map(|task| &mut task.checks);
-    for (check, report) in lab.checks().zip(reports).filter(|(_, report)| report.verdict == Verdict::Failed) {
+    for (check, report) in lab.checks().zip(reports).filter(|(_, report)| report.has_failed()) {
         let Some(check) = check.as_evaluated(&report.evidence) else { continue };
         let mut places = Vec::new();
         for (object, origin) in &objects {
@@ -26,7 +26,6 @@ pub(crate) fn add_places(report: &mut Report, lab: &Lab, submission: &Submission
         }
         places.sort();
         places.dedup();
-        let Some(finding) = report.finding.take() else { continue };
-        report.replace_finding(Finding { places, ..finding });
+        report.finding = Finding { places, ..report.finding.clone() }.finished();
     }
 }

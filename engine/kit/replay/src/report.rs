@@ -1,6 +1,6 @@
 //! Fills in the report of a run, apart from its verdicts.
 
-use labkit_checks::{Check, Task, failed_check};
+use labkit_checks::{Check, Task, unevaluated_check};
 use labkit_course::variants::student_seed;
 use labkit_course::{Lab, LabFolder, Played};
 use labkit_notation::duration::millis;
@@ -37,7 +37,7 @@ pub fn other_version_warning() -> Text {
 /// A report of a run in which nothing happened: every check has failed.
 pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
     let not_reached = text!("the run ended before this check was evaluated");
-    let check = |check: &Check| failed_check(check).with_values(&Text::default(), &not_reached, None);
+    let check = |check: &Check| unevaluated_check(check, not_reached.clone());
     let task = |task: &Task| task_report(task, task.checks.iter().map(check).collect());
     Report {
         lab: lab.metadata.name.clone(),
@@ -57,8 +57,7 @@ fn task_report(task: &Task, checks: Vec<CheckReport>) -> TaskReport {
 /// Report of a task that had not started when the lab was submitted. All its checks fail, as they did live.
 pub(crate) fn unreached_task(task: &Task) -> TaskReport {
     let why = text!("this task had not started when the lab was submitted");
-    let checks =
-        task.checks.iter().map(|check| failed_check(check).with_values(&Text::default(), &why, None));
+    let checks = task.checks.iter().map(|check| unevaluated_check(check, why.clone()));
     task_report(task, checks.collect())
 }
 

@@ -191,13 +191,9 @@ fn print(screen: &Screen, Findings { report, trials }: &Findings, shows_points: 
         if trial.finding.has_passed() {
             continue;
         }
-        match check.finding.clone() {
-            Some(mut finding) => {
-                shorten_repeated(&mut finding.notes, &mut printed_notes);
-                screen.print_lines(finding_lines(screen, &finding, "      "));
-            }
-            None => screen.print_indented("      ", screen.localize(check.actual_text())),
-        }
+        let mut finding = check.finding.clone();
+        shorten_repeated(&mut finding.notes, &mut printed_notes);
+        screen.print_lines(finding_lines(screen, &finding, "      "));
         if mark == Mark::Failed {
             let command = format!("labkit trial --last {}", shell_quoted(&check.id));
             screen.print(format!("      {}", screen.paint(Style::Cyan, command)));

@@ -8,7 +8,7 @@ use labkit_commands::watch::{Page, differs};
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate, CheckView};
 use labkit_reports::report::Verdict;
 use labkit_screen::Screen;
-use labkit_text::{Language, Text, text};
+use labkit_text::{Text, text};
 
 use crate::terminal::{has_cursor_control, print_raw, resized};
 
@@ -151,7 +151,7 @@ fn print_changes(
             }
             let status = screen.localize(check::status_label(check).word);
             let title = check.title.for_language(language);
-            let reason = screen.localize(failure_reason(check, language));
+            let reason = screen.localize(failure_reason(check));
             let points = format!("{}/{}", checked.points, checked.points_max);
             screen.print(format!("{points} {status}: {id}: {title}{reason}"));
         }
@@ -159,14 +159,9 @@ fn print_changes(
 }
 
 /// Returns the end of a check's line. It is empty unless the check fails for a reason other than a missing answer.
-fn failure_reason(check: &CheckView, language: Language) -> Text {
+fn failure_reason(check: &CheckView) -> Text {
     if !matches!(check.verdict, Verdict::NotYet | Verdict::Failed) || check.unanswered.is_some() {
         return Text::default();
     }
-    let (expected, actual) = check.expected_and_actual(language);
-    if check.shows.expected {
-        text!(" (expected {expected}; found {actual})")
-    } else {
-        Text::plain(format!(" ({})", actual.replace('\n', "; ")))
-    }
+    check.finding.comparison().map(|reason| format!(" ({})", reason.replace('\n', "; ")))
 }

@@ -69,10 +69,6 @@ impl CheckVerb for ExecCheck {
         vec![self.place.selector()]
     }
 
-    fn code(&self) -> Option<&str> {
-        Some(self.command.trim())
-    }
-
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         let preview = move |host: &PreviewHost| {
             run.cluster.exec(host, ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec())

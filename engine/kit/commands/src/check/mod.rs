@@ -109,9 +109,8 @@ pub fn points(screen: &Screen, checked: &CheckResults) -> String {
 pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
     let Some(first) = lost.first() else { return Vec::new() };
     let mut lines = Vec::new();
-    for LostPoints { check, title, live, graded, actual, translations, .. } in lost {
+    for LostPoints { check, title, live, graded, actual, .. } in lost {
         let title = title.for_language(screen.language);
-        let actual = translations.get(screen.language).map_or(actual, |values| &values.actual);
         let text = text!(
             "{title} ({check}) scored {live} in the running lab, but scores {graded} in grading: {actual}"
         );

@@ -58,7 +58,7 @@ pub fn check_lines(screen: &Screen, check: &CheckView, display: CheckDisplay) ->
     let mut lines =
         hanging(screen, &format!("  {} ", screen.paint(style, mark)), "    ", format!("{title}  {result}"));
     if check.verdict == Verdict::Skipped && explains {
-        let reason = screen.wrap("    ", check.expected_and_actual(language).1);
+        let reason = screen.wrap("    ", check.finding.summary());
         lines.extend(reason.into_iter().map(|line| screen.paint(Style::Dim, line)));
     }
     if !is_open(check) || check.unanswered.is_some() || !explains {
@@ -76,29 +76,12 @@ pub fn check_lines(screen: &Screen, check: &CheckView, display: CheckDisplay) ->
 /// Returns what a check has expected and found.
 pub fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) -> Vec<String> {
     let language = screen.language;
-    let mut lines = Vec::new();
-    let mut rows = Vec::new();
-    if let Some(finding) = &check.finding {
-        lines = finding_lines(screen, finding, "    ");
-    } else {
-        let (wanted, found) = check.expected_and_actual(language);
-        if check.shows.expected {
-            rows.push((text!("wanted"), wanted));
-        }
-        if check.shows.actual {
-            rows.push((text!("found"), found));
-        }
-    }
-    if let Some(error) = check.translations.error_in(language, check.error.as_deref()) {
-        rows.push((text!("error"), error));
+    let mut lines = finding_lines(screen, &check.finding, "    ");
+    if let Some(error) = &check.error {
+        lines.extend(row(screen, text!("error"), error.for_language(language)));
     }
     if shows_hint && let Some(hint) = &check.hint {
-        rows.push((text!("hint"), hint.for_language(language)));
-    }
-    for (label, text) in rows {
-        if !text.is_empty() {
-            lines.extend(row(screen, label, text));
-        }
+        lines.extend(row(screen, text!("hint"), hint.for_language(language)));
     }
     lines
 }

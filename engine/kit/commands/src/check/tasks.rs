@@ -44,14 +44,14 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
         }
         let head = format!("{} {title}", screen.paint(Style::Bold, &number));
         page.extend(screen.wrap("", head));
-        let mut last_awaited = "";
+        let mut last_awaited = None;
         let (listed, waiting) = split_off_waiting(&task.checks);
         for check in listed {
             let mut explains = matches!(detail, Detail::All | Detail::CurrentTask) || !has_explained;
             // Several checks often wait for the same one, which is named only once.
             if check.verdict == Verdict::Skipped {
-                explains &= check.actual != last_awaited;
-                last_awaited = check.actual.as_str();
+                explains &= Some(&check.finding) != last_awaited;
+                last_awaited = Some(&check.finding);
             }
             let lines = check_lines(screen, check, CheckDisplay { explains, is_task_over: is_done });
             has_explained |= lines.len() > 1 && is_open(check);

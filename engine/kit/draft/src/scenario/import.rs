@@ -117,7 +117,7 @@ fn failure(task: &Task, verification: Verification, graded: Option<&TaskReport>)
     if task.sections.iter().all(|section| section.page.blocks.is_empty()) {
         return Some(text!("Its page has no commands and no whole manifests, so it has no solution."));
     }
-    let mut finding = check.finding.clone().unwrap_or_default();
+    let mut finding = check.finding.clone();
     finding.context.clear();
     let found = finding.summary();
     if verification.passes_after {

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use handlebars::Handlebars;
 use labkit_replay::report::other_version_warning;
-use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Platform, Verdict};
+use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Platform};
 use labkit_submissions::kept::zipped;
 use labkit_submissions::names::PlatformName;
 use labkit_text::{Language, Text, text};
@@ -221,14 +221,13 @@ impl Feedback {
 
 impl CheckFeedback {
     fn of(check: &CheckReport, language: Language) -> CheckFeedback {
-        let expected = if check.verdict == Verdict::Skipped { "" } else { check.expected_in(language) };
-        let lines = check.finding.iter().flat_map(|finding| finding.lines(language, FINDING_COLUMNS));
+        let lines = check.finding.lines(language, FINDING_COLUMNS);
         CheckFeedback {
             title: check.title.in_language(language),
             points: check.score(language),
-            expected: expected.to_owned(),
-            found: check.actual_in(language).to_owned(),
-            lines: lines.map(|line| line.text()).collect(),
+            expected: check.finding.wanted_answer().unwrap_or_default().in_language(language),
+            found: check.finding.summary().in_language(language),
+            lines: lines.iter().map(|line| line.text()).collect(),
             hint: check.hint.as_ref().map(|hint| hint.in_language(language)),
         }
     }

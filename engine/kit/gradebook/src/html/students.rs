@@ -262,11 +262,9 @@ impl Page<'_> {
     }
 
     fn explain_failure(&self, check: &CheckReport) -> String {
-        let expected = shortened(check.expected_in(self.language));
-        let actual = shortened(check.actual_in(self.language));
-        if expected.is_empty() {
-            return actual;
-        }
+        let actual = check.finding.summary().map(shortened);
+        let Some(wanted) = check.finding.wanted_answer() else { return actual.in_language(self.language) };
+        let expected = wanted.map(shortened);
         self.localize(&text!("expected {expected}; found {actual}")).to_owned()
     }
 

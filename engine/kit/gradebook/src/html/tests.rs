@@ -1,5 +1,6 @@
 //! Tests the content, the escaping and the size of reports.
 
+use labkit_reports::finding::{Fact, Finding};
 use labkit_reports::report::{ClassReport, GradedSubmission, Tries, Work, WorkStep};
 use labkit_submissions::roster::Roster;
 use labkit_text::{Language, Text};
@@ -12,9 +13,11 @@ use crate::rules::Rules;
 fn graded(student: &str, seed: u64, wrong: &[&str], steps: &[&str]) -> GradedSubmission {
     let points = 2 + 3 * u32::from(wrong.is_empty());
     let check = |id: &str, points: u32, max: u32| {
+        let fact = Fact::new("", Text::plain(*wrong.last().unwrap_or(&"3"))).wanting(Text::plain("3"));
+        let finding = if points == max { Finding::default() } else { Finding::about("", vec![fact]) };
         json!({
             "id": id, "title": {"en": format!("The {id}"), "ko": "검사"}, "points": points, "pointsMax": max,
-            "verdict": if points == max { "passed" } else { "failed" }, "expected": "3", "actual": wrong.last().unwrap_or(&"3"), "atMs": 0,
+            "verdict": if points == max { "passed" } else { "failed" }, "finding": finding, "atMs": 0,
         })
     };
     let step = |command: &&str| WorkStep {

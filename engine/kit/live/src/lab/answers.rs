@@ -43,7 +43,7 @@ pub(super) fn questions(live: &LiveLab, current: usize, report: &Report) -> Vec<
             let wrong = live.session.wrong_answers(&answer.id);
             let waits = match result {
                 Some(result) if given.is_some() && result.verdict == Verdict::Skipped => {
-                    Some(result.actual_text())
+                    Some(result.summary())
                 }
                 _ => None,
             };

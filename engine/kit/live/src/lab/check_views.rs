@@ -6,7 +6,7 @@ use labkit_reports::report::{CheckReport, Verdict};
 use labkit_text::{Text, text};
 
 use super::{LiveLab, tasks};
-use crate::protocol::replies::{CheckView, ShownValues, TaskState, TaskView};
+use crate::protocol::replies::{CheckView, TaskState, TaskView};
 use crate::readme::{Folds, Part};
 use crate::session::in_place::untried;
 
@@ -52,14 +52,13 @@ fn check_in_task(
     report: &CheckReport,
     disclosure: &Disclosure,
 ) -> CheckView {
-    let view = if disclosure.hides_goals && check.answer.is_none() {
-        check_view(check, &without_goals(report), disclosure.has_open_question)
-    } else {
-        check_view(check, report, disclosure.has_open_question)
-    };
+    let mut view = check_view(check, report, disclosure.has_open_question);
+    if disclosure.hides_goals && check.answer.is_none() {
+        view.finding = view.finding.without_goals().finished();
+    }
     let tries_left = |id: &str| task.answer_limit(id)?.tries_left(live.session.wrong_answers(id));
     let is_out_of_tries = view.question.as_deref().and_then(tries_left) == Some(0);
-    let awaits_trial = report.finding.as_ref().is_some_and(|finding| finding.notes.contains(&untried()));
+    let awaits_trial = report.finding.notes.contains(&untried());
     let hint = if is_out_of_tries || awaits_trial {
         None
     } else if disclosure.gives_advice {
@@ -75,28 +74,6 @@ fn check_in_task(
     }
 }
 
-/// Removes the wanted values from a result.
-fn without_goals(report: &CheckReport) -> CheckReport {
-    let Some(finding) = report.finding.clone() else { return report.clone() };
-    let finding = finding.without_goals().finished();
-    if report.error.is_some() {
-        return CheckReport { finding: Some(finding), ..report.clone() };
-    }
-    with_only_finding(report, finding)
-}
-
-/// Removes everything from a result's finding but the sentence that the lab's author has written for it.
-fn without_messages(report: &CheckReport) -> CheckReport {
-    let Some(finding) = &report.finding else { return report.clone() };
-    with_only_finding(report, Finding { says: finding.says.clone(), ..Finding::default() })
-}
-
-/// Replaces the finding of a result, and its expected and actual values by the summary of that finding.
-fn with_only_finding(report: &CheckReport, finding: Finding) -> CheckReport {
-    let summarized = report.clone().with_values(&Text::default(), &finding.summary(), None);
-    CheckReport { finding: Some(finding), ..summarized }
-}
-
 /// Returns advice for the first check that needs an action. A student who has read ahead may have run the commands
 /// before they counted.
 fn advice_after_reading_ahead(live: &LiveLab, check: &Check, report: &CheckReport) -> Option<Text> {
@@ -109,23 +86,15 @@ fn advice_after_reading_ahead(live: &LiveLab, check: &Check, report: &CheckRepor
 
 /// Describes one result. While its task `has_open_question`, the values that could be the answer are left out.
 pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> CheckView {
-    // The value that a check has found may be the answer, such as the length of an outage.
-    let hides_value = has_open_question
-        && check.answer.is_none()
-        && !matches!(report.verdict, Verdict::Failed | Verdict::NotYet | Verdict::Skipped);
-    // So may the messages that a check looks for. A hint or the author's sentence takes their place.
+    // The messages that a check looks for may be the answer. A hint or the author's sentence takes their place.
+    let has_substitute = report.hint.is_some() || !check.says.is_empty();
     let hides_messages =
-        has_open_question && check.expects_messages() && (report.hint.is_some() || !check.says.is_empty());
-
-    let is_skipped = report.verdict == Verdict::Skipped;
-    let expects_code = check.expects_code() || report.expects_code;
-    let has_sentence = report.finding.as_ref().is_some_and(|finding| finding.says.is_some());
-    let shows = ShownValues {
-        expected: !expects_code && !hides_messages && !is_skipped,
-        actual: !hides_messages || has_sentence || is_skipped,
-    };
-
-    let report = if hides_messages { without_messages(report) } else { report.clone() };
+        has_open_question && check.expects_messages() && has_substitute && report.verdict != Verdict::Skipped;
+    let error = if hides_messages { None } else { report.error_text() };
+    let mut report = report.clone();
+    if hides_messages {
+        report.finding = Finding { says: report.finding.says, ..Finding::default() };
+    }
     let question = check.answer.as_ref().map(|answer| answer.id.clone());
     CheckView {
         id: report.id,
@@ -136,14 +105,10 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
         verdict: report.verdict,
         unanswered: if report.verdict == Verdict::NotYet { question.clone() } else { None },
         can_still_pass: report.verdict == Verdict::Failed && check.can_still_pass(),
-        expected: report.expected,
-        actual: if hides_value { String::new() } else { report.actual },
-        translations: if hides_value { Default::default() } else { report.translations },
         finding: report.finding,
-        error: report.error,
+        error,
         hint: report.hint,
         question,
-        shows,
         is_trial: check.has_trial(),
     }
 }

@@ -114,9 +114,8 @@ fn lost_points(live: &Report, graded: &Report, left_out: Vec<String>) -> Vec<Los
                 title: live.title.clone(),
                 live: live.points,
                 graded: graded.points,
-                actual: graded.actual.clone(),
+                actual: graded.summary(),
                 divergence: divergence.cloned(),
-                translations: graded.translations.clone(),
                 failed_steps: failed_steps.clone(),
                 left_out: left_out.clone(),
             });

@@ -98,7 +98,7 @@ pub fn trial_view(
     let final_view = |(check, report): (&Check, &CheckReport)| {
         let view = check_views::check_view(check, report, has_open_question);
         // A command would look at the student's cluster, and not at that of the trial.
-        let finding = view.finding.map(|finding| Finding { command: None, ..finding });
+        let finding = Finding { command: None, ..view.finding };
         CheckView { can_still_pass: false, finding, ..view }
     };
     let checks = trial.checks.iter().zip(report.checks().map(|(_, check)| check)).map(final_view).collect();

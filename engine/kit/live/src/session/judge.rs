@@ -12,6 +12,7 @@ use futures::future::BoxFuture;
 use labkit_checks::{Check, Judgement, LIVE_READ_INTERVAL, Task, Timing, judge_once, verdicts};
 use labkit_replay::begin_task;
 use labkit_replay::report::{complete_report, empty};
+use labkit_reports::finding::Finding;
 use labkit_reports::report::{CheckReport, Report, Verdict};
 use labkit_run::state::Audience;
 use labkit_text::{Text, text};
@@ -164,7 +165,9 @@ impl Session {
     /// Stores the results of a task. `done` says that its checks had passed by its end.
     pub(super) async fn end_task(&self, index: usize, outlook: Outlook, done: bool) {
         let task = &self.lab().tasks[index];
-        let checks = verdicts(task, outlook.judged, Audience::Student);
+        let mut checks = verdicts(task, outlook.judged, Audience::Student);
+        // Keep only what a snapshot stores, so that a resumed lab has the same results.
+        checks.iter_mut().for_each(|check| check.observed = Text::default());
         self.count_tries(task, &checks);
         self.inner.run.note_verdicts(index, &task.id, &checks);
         let answered = self.answered(task).await;
@@ -324,6 +327,6 @@ impl Session {
 }
 
 fn not_started(check: CheckReport) -> CheckReport {
-    let check = CheckReport { verdict: Verdict::NotYet, ..check };
-    check.with_values(&Text::default(), &text!("this task has not started"), None)
+    let finding = Finding::not_evaluated(text!("this task has not started"));
+    CheckReport { verdict: Verdict::NotYet, finding, ..check }
 }

@@ -166,6 +166,11 @@ impl Finding {
         Finding { notes: vec![note.into()], ..Finding::default() }
     }
 
+    /// The finding of a check that was not evaluated. It has only the reason.
+    pub fn not_evaluated(reason: Text) -> Finding {
+        Finding::default().in_context(reason)
+    }
+
     pub fn with_command(self, command: String) -> Finding {
         Finding { command: Some(command), ..self }
     }

@@ -1,4 +1,4 @@
-//! A finding as running text, for the fields `actual` and `expected` and for media without a layout, such as JUnit.
+//! A finding as running text, for media without a layout, such as JUnit.
 
 use labkit_text::{Text, text};
 
@@ -9,7 +9,7 @@ impl Finding {
     /// Such as `configmap/settings: .data.TIMEOUT: "30" (wanted "30s")`. Notes and the cause have lines of their own.
     /// The student's work is left out.
     pub fn summary(&self) -> Text {
-        let mut differences = self.listed(found_and_wanted);
+        let mut differences: Vec<Text> = self.subjects.iter().map(subject_summary).collect();
         if self.omitted > 0 {
             differences.push(more(self.omitted));
         }
@@ -25,38 +25,34 @@ impl Finding {
         joined(lines, "\n")
     }
 
-    /// Such as `configmap/settings: .data.TIMEOUT: "30s"`.
-    pub fn summary_of_wanted(&self) -> Text {
-        joined(self.listed(|_, fact| fact.wanted.as_ref().map(Datum::text)), "; ")
+    /// Returns the value that a question wants, which the summary leaves out.
+    pub fn wanted_answer(&self) -> Option<Text> {
+        let answer = self.subjects.iter().find(|subject| subject.name.en.is_empty())?;
+        answer.facts.first()?.wanted.as_ref().map(Datum::text)
     }
 
-    /// Returns one text for each subject that has a fact with a value.
-    fn listed(&self, value_of: fn(&Subject, &Fact) -> Option<Text>) -> Vec<Text> {
-        let mut texts = Vec::new();
-        for subject in &self.subjects {
-            let mut facts = Vec::new();
-            for fact in &subject.facts {
-                if let Some(value) = value_of(subject, fact) {
-                    facts.push(joined([fact.label.clone(), value], ": "));
-                }
-            }
-            let facts = joined(facts, ", ");
-            if !facts.en.is_empty() {
-                texts.push(joined([subject.name.clone(), facts], ": "));
-            }
-        }
-        texts
+    /// Like the summary, with the value that a question wants.
+    pub fn comparison(&self) -> Text {
+        let actual = self.summary();
+        let Some(expected) = self.wanted_answer() else { return actual };
+        text!("expected {expected}; found {actual}")
     }
 }
 
+fn subject_summary(subject: &Subject) -> Text {
+    let fact_summary = |fact: &Fact| joined([fact.label.clone(), found_and_wanted(subject, fact)], ": ");
+    let facts = joined(subject.facts.iter().map(fact_summary), ", ");
+    if facts.en.is_empty() { facts } else { joined([subject.name.clone(), facts], ": ") }
+}
+
 /// An answer to a question has no name, and only its found value is shown.
-fn found_and_wanted(subject: &Subject, fact: &Fact) -> Option<Text> {
+fn found_and_wanted(subject: &Subject, fact: &Fact) -> Text {
     let found = fact.found.text();
     match &fact.wanted {
         Some(wanted) if !subject.name.en.is_empty() => {
-            Some(text!("{found} (wanted {wanted})", wanted = wanted.text()))
+            text!("{found} (wanted {wanted})", wanted = wanted.text())
         }
-        _ => Some(found),
+        _ => found,
     }
 }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::commonest;
 use super::masks::{is_chosen_field, without_names, without_variants};
 use crate::finding::{Datum, Fact};
-use crate::report::{CheckReport, ClassReport, GradedSubmission, Outcome, Verdict};
+use crate::report::{CheckReport, ClassReport, GradedSubmission, Outcome};
 
 /// Maximum number of the facts without a wanted value in a summary.
 const DETAILS_MAX: usize = 2;
@@ -71,7 +71,7 @@ impl ClassReport {
     pub fn findings(&self) -> Vec<CheckGroups> {
         let mut failures: BTreeMap<String, Vec<Failure<'_>>> = BTreeMap::new();
         for graded in self.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded) {
-            for (task, check) in graded.checks().filter(|(_, check)| has_failed(check)) {
+            for (task, check) in graded.checks().filter(|(_, check)| check.has_failed()) {
                 let failure = Failure { student: &graded.student, check, variants: variants_of(graded) };
                 failures.entry(check.qualified_id(task)).or_default().push(failure);
             }
@@ -93,12 +93,6 @@ impl ClassReport {
     }
 }
 
-/// Whether a check was evaluated and has failed. A check in a task that the student has not reached was never
-/// evaluated, and says nothing about the lab.
-fn has_failed(check: &CheckReport) -> bool {
-    check.verdict == Verdict::Failed && (check.finding.is_some() || check.at_ms > 0)
-}
-
 fn variants_of(graded: &GradedSubmission) -> &BTreeMap<String, String> {
     static NONE: BTreeMap<String, String> = BTreeMap::new();
     graded.work.as_ref().map_or(&NONE, |work| &work.variants)
@@ -118,7 +112,7 @@ fn group_by_finding(failures: Vec<Failure<'_>>) -> Vec<FindingGroup> {
 impl<'a> Failure<'a> {
     /// Returns each fact with its subject.
     fn all_facts(&self) -> impl Iterator<Item = (&'a Text, &'a Fact)> + use<'a> {
-        let subjects = self.check.finding.iter().flat_map(|finding| &finding.subjects);
+        let subjects = self.check.finding.subjects.iter();
         subjects.flat_map(|subject| subject.facts.iter().map(|fact| (&subject.name, fact)))
     }
 
@@ -133,16 +127,14 @@ impl<'a> Failure<'a> {
 
     /// Says what has failed if there are no facts.
     fn sentences(&self) -> Text {
-        let sentences = match &self.check.finding {
-            Some(finding) => Text::joined(finding.says.iter().chain(&finding.notes), " "),
-            None => Text::default(),
-        };
-        let sentences = if sentences.en.is_empty() { self.check.actual_text() } else { sentences };
+        let finding = &self.check.finding;
+        let sentences = Text::joined(finding.says.iter().chain(&finding.notes), " ");
+        let sentences = if sentences.en.is_empty() { finding.summary() } else { sentences };
         sentences.map(|sentences| sentences.lines().next().unwrap_or_default().to_owned())
     }
 
     fn cause(&self) -> Option<Text> {
-        self.check.finding.as_ref()?.cause.clone()
+        self.check.finding.cause.clone()
     }
 
     /// Removes this student's names and variants from a text.

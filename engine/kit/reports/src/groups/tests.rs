@@ -7,7 +7,7 @@ use crate::report::{ClassReport, GradedSubmission, Outcome, Work};
 /// A submission that fails one check. `variants` is a map of strings.
 fn failing(finding: Finding, variants: Value) -> GradedSubmission {
     let check = json!({
-        "id": "size", "title": "Size", "points": 0, "pointsMax": 1, "verdict": "failed", "expected": "", "actual": "",
+        "id": "size", "title": "Size", "points": 0, "pointsMax": 1, "verdict": "failed",
         "atMs": 0, "finding": finding.finished(),
     });
     GradedSubmission {

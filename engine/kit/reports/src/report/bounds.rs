@@ -17,14 +17,8 @@ impl Report {
     /// Shortens the long texts of a report. Each shortened text ends with the number of omitted bytes.
     pub fn shortened(mut self) -> Report {
         for check in self.tasks.iter_mut().flat_map(|task| &mut task.checks) {
-            cut(&mut check.expected);
-            cut(&mut check.actual);
             check.error.iter_mut().for_each(cut);
-            for values in check.translations.iter_mut() {
-                cut(&mut values.expected);
-                cut(&mut values.actual);
-                values.error.iter_mut().for_each(cut);
-            }
+            check.localized_error.iter_mut().for_each(cut_translations);
             cut_json(&mut check.evidence);
         }
         for step in &mut self.steps {

@@ -53,7 +53,7 @@ pub struct GradedSubmission {
     /// A later replay, or that of another version, which has failed. This grade stays.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed_replay: Option<FailedReplay>,
-    /// The digest of the lab that the submission was graded with. Missing in reports of older versions.
+    /// The digest of the lab that the submission was graded with, once the grade is in the results of a lab.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lab_digest: Option<String>,
     /// Whether the lab has changed since, and the submission could not be graded again.
@@ -551,6 +551,7 @@ fn first_problem(graded: &GradedSubmission) -> Option<&str> {
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
+    use crate::finding::Fact;
     use crate::report::Visibility;
 
     fn in_both(en: &str, ko: &str) -> Text {
@@ -561,17 +562,18 @@ pub(super) mod tests {
     /// was refused.
     pub(in crate::report) fn class() -> ClassReport {
         let check = |id: &str, points, verdict| CheckReport {
-            finding: None,
             id: id.to_owned(),
             title: serde_json::from_value(serde_json::json!({"en": format!("The {id}"), "ko": id})).unwrap(),
             points,
             points_max: 2,
             instructor_points: None,
             verdict,
-            expected: "a".to_owned(),
-            expects_code: false,
-            actual: "b".to_owned(),
-            translations: Default::default(),
+            finding: crate::finding::Finding::about(
+                "",
+                vec![Fact::new("", Text::plain("b")).wanting(Text::plain("a"))],
+            ),
+            observed: Text::default(),
+            localized_error: None,
             error: None,
             hint: None,
             at_ms: 0,

@@ -191,13 +191,9 @@ impl ClassReport {
 fn test_output(check: &CheckReport, language: Language) -> String {
     let mut lines = vec![check.verdict.word(language)];
     if check.verdict != Verdict::Passed {
-        if let Some(finding) = &check.finding {
-            lines.extend(finding.lines(language, OUTPUT_COLUMNS).iter().map(|line| line.text()));
-        }
-        lines.extend(check.details(language).map(|(label, value)| format!("{label}: {value}")));
-        if let Some(hint) = &check.hint {
-            let label = text!("hint").in_language(language);
-            lines.push(format!("{label}: {}", hint.for_language(language)));
+        lines.extend(check.finding.lines(language, OUTPUT_COLUMNS).iter().map(|line| line.text()));
+        for (label, text) in check.remarks() {
+            lines.push(format!("{}: {}", label.for_language(language), text.for_language(language)));
         }
     }
     lines.join("\n")

@@ -87,13 +87,11 @@ fn check_case(class_name: &str, task: &str, check: &CheckReport) -> String {
     let head = format!("  <testcase classname=\"{class_name}\" name=\"{name}\"");
     match check.verdict {
         Verdict::Passed | Verdict::SoFar => format!("{head}/>\n"),
-        Verdict::Skipped => format!("{head}><skipped message=\"{}\"/></testcase>\n", escaped(&check.actual)),
+        Verdict::Skipped => {
+            format!("{head}><skipped message=\"{}\"/></testcase>\n", escaped(&check.summary().en))
+        }
         Verdict::Failed | Verdict::NotYet => {
-            let message = if check.expected.is_empty() || check.expects_code {
-                check.actual.clone()
-            } else {
-                format!("expected {}; actual {}", check.expected, check.actual)
-            };
+            let message = check.finding.comparison().en;
             let error = check.error.as_ref().map(|error| format!("\n{error}")).unwrap_or_default();
             let text = escaped(&format!("{message}{error}"));
             format!("{head}><failure message=\"{}\">{text}</failure></testcase>\n", escaped(&message))
@@ -149,7 +147,7 @@ mod tests {
     fn every_junit_test_case_names_the_student() {
         let junit = class().to_junit();
         let expected = [
-            r#"<testcase classname="tiny.김민수, &quot;민수&quot;.put" name="key: The key"><failure message="expected a; actual b">expected a; actual b</failure></testcase>"#,
+            r#"<testcase classname="tiny.김민수, &quot;민수&quot;.put" name="key: The key"><failure message="expected a; found b">expected a; found b</failure></testcase>"#,
             r#"<testcase classname="tiny.x" name="refused"><error message="submission.yaml:1:1: no">submission.yaml:1:1: no&#10;1 | x</error></testcase>"#,
             r#"<testsuite name="tiny/x" tests="3" failures="2" errors="1" skipped="0">"#,
         ];

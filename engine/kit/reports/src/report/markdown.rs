@@ -81,19 +81,13 @@ impl Report {
     }
 }
 
-/// Formats the title of a check that has not passed, its finding, its details and its hint.
+/// Formats the title of a check that has not passed, its finding, its error and its hint.
 fn markdown_of_failure(task: &str, check: &CheckReport, language: Language) -> String {
     let title = escaped(check.title.for_language(language));
     let mut out = format!("\n**{}**: {title}\n\n", check.qualified_id(task));
-    if let Some(finding) = &check.finding {
-        out += &finding.to_markdown(language);
-    }
-    for (label, value) in check.details(language) {
-        out += &format!("- {label}: {}\n", escaped(value));
-    }
-    if let Some(hint) = &check.hint {
-        let label = text!("hint").in_language(language);
-        out += &format!("- {label}: {}\n", escaped(hint.for_language(language)));
+    out += &check.finding.to_markdown(language);
+    for (label, text) in check.remarks() {
+        out += &format!("- {}: {}\n", label.for_language(language), escaped(text.for_language(language)));
     }
     out
 }

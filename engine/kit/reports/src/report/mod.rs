@@ -1,4 +1,4 @@
-//! Report of a run: points, the expected and actual value of every check, and a timeline.
+//! Report of a run: points, the finding of every check that has not passed, and a timeline.
 
 mod bounds;
 mod choice;
@@ -7,6 +7,7 @@ pub mod csv;
 mod difference;
 mod divergence;
 mod doubt;
+mod earlier;
 mod gradescope;
 mod junit;
 mod markdown;
@@ -14,7 +15,6 @@ mod pasted;
 mod source;
 mod text;
 mod timeline;
-mod translations;
 mod types;
 mod words;
 mod work;
@@ -30,10 +30,8 @@ pub use pasted::Pasted;
 pub use source::{Platform, Source};
 pub(crate) use timeline::relevant_messages;
 pub use timeline::timeline_excerpt;
-pub use translations::is_translated;
-pub use translations::{Translations, Values};
 pub use types::{
     CheckReport, ClusterReport, ComponentRow, FaultReport, GapReport, Report, StepKind, StepReport, Tables,
-    TaskReport, TimelineGap, Unconfirmed, Verdict, score,
+    TaskReport, TimelineGap, Unconfirmed, Verdict, is_translated, score,
 };
 pub use work::{Tries, Work, WorkStep, WrittenAnswer};

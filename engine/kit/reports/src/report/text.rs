@@ -151,16 +151,11 @@ impl Page {
         if check.verdict.is_good() {
             return;
         }
-        if let Some(finding) = &check.finding {
-            for line in finding.lines(language, self.width - 4) {
-                self.line(4, &line.text());
-            }
+        for line in check.finding.lines(language, self.width - 4) {
+            self.line(4, &line.text());
         }
-        for (label, value) in check.details(language) {
-            self.labelled(&label.into(), value);
-        }
-        if let Some(hint) = &check.hint {
-            self.labelled(&text!("hint"), hint.for_language(language));
+        for (label, text) in check.remarks() {
+            self.labelled(&label, text.for_language(language));
         }
     }
 

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::divergence::Divergence;
-use super::translations::{Translations, error_text};
 use crate::finding::Finding;
 
 /// The result of grading a submission, or the current state of a live lab.
@@ -129,7 +128,7 @@ pub struct TaskReport {
 
 /// The result of one check.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(remote = "Self", rename_all = "camelCase")]
 pub struct CheckReport {
     pub id: String,
     pub title: Text,
@@ -139,20 +138,18 @@ pub struct CheckReport {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub instructor_points: Option<u32>,
     pub verdict: Verdict,
-    /// English text. `translations` has the other languages.
-    pub expected: String,
-    /// Whether the check has failed, and readers are not shown `expected`: it is code, or `actual` includes it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub expects_code: bool,
-    pub actual: String,
-    #[serde(flatten)]
-    pub translations: Translations,
-    /// The facts about a failed check, which `expected` and `actual` summarize.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub finding: Option<Finding>,
+    /// Why the check has not passed. It is empty if it has.
+    #[serde(default, skip_serializing_if = "Finding::is_empty")]
+    pub finding: Finding,
+    /// What a check that has passed has found. Known only in the process that has evaluated it.
+    #[serde(skip)]
+    pub observed: Text,
     /// The last error during the evaluation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// `error` in every language, if it is labkit's own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub localized_error: Option<Text>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hint: Option<Text>,
     /// Time when the result was final.
@@ -179,27 +176,19 @@ impl CheckReport {
         format!("{task}/{}", self.id)
     }
 
-    /// Returns the expected value for a reader. It is empty if the title takes its place.
-    pub fn expected_in(&self, language: Language) -> &str {
-        if self.expects_code {
-            return "";
-        }
-        self.translations.get(language).map_or(&self.expected, |values| &values.expected)
+    /// Says what the check has found, or why it was not evaluated.
+    pub fn summary(&self) -> Text {
+        if self.verdict.is_good() { self.observed.clone() } else { self.finding.summary() }
     }
 
-    pub fn actual_in(&self, language: Language) -> &str {
-        self.translations.get(language).map_or(&self.actual, |values| &values.actual)
+    pub fn error_text(&self) -> Option<Text> {
+        error_text(self.error.as_deref(), self.localized_error.as_ref())
     }
 
-    /// The actual value in all languages.
-    pub fn actual_text(&self) -> Text {
-        let languages = [Language::En].into_iter().chain(self.translations.languages());
-        let texts = languages.map(|language| (language, self.actual_in(language).to_owned()));
-        Text::from_languages(texts).unwrap_or_default()
-    }
-
-    pub fn error_in(&self, language: Language) -> Option<&str> {
-        self.translations.error_in(language, self.error.as_deref())
+    /// Whether the check was evaluated and has failed, unlike one in a task that the student has not reached.
+    pub fn has_failed(&self) -> bool {
+        let has_facts = !self.finding.subjects.is_empty() || !self.finding.notes.is_empty();
+        self.verdict == Verdict::Failed && (self.at_ms > 0 || has_facts)
     }
 
     /// Formats the points, such as `2/5`. A check without points is shown as a rule.
@@ -207,26 +196,11 @@ impl CheckReport {
         score(self.points, self.points_max, self.instructor_points).in_language(language)
     }
 
-    /// Returns the labels and the values that explain a failure besides its finding, or the reason why the check was skipped.
-    pub(super) fn details(&self, language: Language) -> impl Iterator<Item = (String, &str)> {
-        let mut rows = Vec::new();
-        // A finding already shows the expected and the actual value.
-        if self.finding.is_none() {
-            let expected = self.expected_in(language);
-            let actual = self.actual_in(language);
-            if self.verdict == Verdict::Skipped {
-                rows.push((text!("reason", context = "of a skipped check"), actual));
-            } else {
-                if !expected.is_empty() {
-                    rows.push((text!("expected"), expected));
-                }
-                rows.push((text!("actual"), actual));
-            }
-        }
-        if let Some(error) = self.error_in(language) {
-            rows.push((text!("error"), error));
-        }
-        rows.into_iter().map(move |(label, value)| (label.in_language(language), value))
+    /// Returns the error and the hint, which follow the finding, each with its label.
+    pub(super) fn remarks(&self) -> impl Iterator<Item = (Text, Text)> {
+        let error = self.error_text().map(|error| (text!("error"), error));
+        let hint = self.hint.clone().map(|hint| (text!("hint"), hint));
+        error.into_iter().chain(hint)
     }
 
     /// Whether the check has compared an answer with a value that the student's own run has reported.
@@ -239,43 +213,16 @@ impl CheckReport {
         let messages = self.evidence["met"].as_array()?;
         Some(messages.iter().filter_map(|message| message["id"].as_u64()).collect())
     }
+}
 
-    /// The expected and the actual value for the lab's author, who also sees code.
-    pub fn values(&self) -> (Text, Text) {
-        let expected = |language| {
-            self.translations.get(language).map_or(&self.expected, |values| &values.expected).clone()
-        };
-        let actual = |language| self.actual_in(language).to_owned();
-        (
-            Text::from_fn(self.translations.languages(), expected),
-            Text::from_fn(self.translations.languages(), actual),
-        )
-    }
+/// Whether a report needs a field for the translations of an error. The errors of Kubernetes and etcd have none.
+pub fn is_translated(error: &Text) -> bool {
+    error.languages().next().is_some()
+}
 
-    /// Sets the expected value, the actual value and the error. They replace the finding.
-    pub fn with_values(self, expected: &Text, actual: &Text, error: Option<Text>) -> CheckReport {
-        CheckReport {
-            translations: Translations::of(expected, actual, error.as_ref()),
-            expected: expected.en.clone(),
-            actual: actual.en.clone(),
-            finding: None,
-            error: error.map(String::from),
-            ..self
-        }
-    }
-
-    /// Replaces the finding of a failed check, and its summary in `actual`.
-    pub fn replace_finding(&mut self, finding: Finding) {
-        let finding = finding.finished();
-        let (expected, _) = self.values();
-        let actual = finding.summary();
-        let error = self.error.is_some().then(|| {
-            Text::from_fn(actual.languages(), |language| {
-                self.error_in(language).unwrap_or_default().to_owned()
-            })
-        });
-        *self = CheckReport { finding: Some(finding), ..self.clone().with_values(&expected, &actual, error) };
-    }
+/// Returns an error from its English field and the field with its translations.
+fn error_text(english: Option<&str>, localized: Option<&Text>) -> Option<Text> {
+    localized.cloned().or_else(|| english.map(Text::plain))
 }
 
 /// Formats the points of a check.
@@ -312,7 +259,6 @@ pub struct StepReport {
     pub kind: StepKind,
     pub at_ms: u64,
     /// Id of the last message before the step.
-    #[serde(default)]
     pub after: u64,
     pub output: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -362,12 +308,10 @@ pub struct FaultReport {
     pub target: String,
     pub at_ms: u64,
     /// Id of the last message before the fault. It decides the order of events at the same time.
-    #[serde(default)]
     pub after: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub healed_ms: Option<u64>,
     /// Id of the last message before the fault was healed.
-    #[serde(default)]
     pub healed_after: u64,
     /// The reason why the fault could not be injected.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -154,7 +154,7 @@ fn a_score_that_could_not_be_recorded_is_recorded_later() {
 }
 
 #[test]
-fn a_failed_check_names_its_question_and_the_values_to_show() {
+fn a_failed_check_names_its_question_and_hides_messages_that_may_answer_it() {
     let lab = "\
 cluster: {etcd: {members: 1}}
 submission: {allow: [etcdctl]}
@@ -170,18 +170,11 @@ tasks:
 ";
     play(lab, None, async |student| {
         let checked = student.send(requests::Check {}).await;
-        let checks = checked["tasks"][0]["checks"].as_array().unwrap().iter();
-        let decided = checks
-            .map(|check| json!([check["shows"]["expected"], check["shows"]["actual"], check["question"]]));
-        // A finding has the wanted values itself.
-        let expected = json!([
-            [false, true, null],
-            [false, true, null],
-            [false, true, null],
-            [false, false, null],
-            [true, true, "count"]
-        ]);
-        assert_eq!(decided.collect::<Value>(), expected);
+        let checks = checked["tasks"][0]["checks"].as_array().unwrap();
+        let questions: Value = checks.iter().map(|check| check["question"].clone()).collect();
+        assert_eq!(questions, json!([null, null, null, null, "count"]));
+        assert!(checks[2]["finding"].to_string().contains("/one"), "{checked}");
+        assert_eq!(checks[3]["finding"], json!({}));
         let printed = student.check(check::run(&student.screen, &student.lab), Failed, &["/one"]).await;
         assert!(!printed.contains("/two") && !printed.contains("1 == 2"), "{printed}");
     });

@@ -45,7 +45,7 @@ fn only_a_new_answer_that_is_rejected_costs_a_try() {
         student.check(check::run(screen, lab), Failed, &["You have 2 tries."]).await;
         for unchecked in ["green", "red", "blue"] {
             student.check(student.answer("color", unchecked), Passed, &["Recorded"]).await;
-            assert!(!student.send(requests::Check {}).await.to_string().contains(r#""expected":"red""#));
+            assert!(!student.send(requests::Check {}).await.to_string().contains(r#""en":"red""#));
         }
         student.put("a", b"x").await;
         student.check(student.answer("color", "Blue"), Passed, &["not correct. You have 1 try left."]).await;

@@ -263,7 +263,7 @@ impl AnswerCheck {
     }
 
     /// The expected value for a report that must not tell whether the answer is correct.
-    pub(crate) fn expected_without_verdict(&self) -> Text {
+    fn expected_without_verdict(&self) -> Text {
         let id = &self.id;
         text!("an answer to the question `{id}`")
     }
@@ -439,7 +439,7 @@ fn is_close(reported: &Value, computed: Option<&[Value]>) -> bool {
         .any(|right| (right - reported).abs() <= (right.abs() * REPLAY_TOLERANCE).max(REPLAY_TOLERANCE_MIN))
 }
 
-/// Returns the result of a question. Its finding has no subject, so that a report has the answer as its actual value.
+/// Returns the result of a question. Its finding has no subject, so that its summary is the answer.
 fn result(holds: bool, expected: Text, found: Text) -> CheckResult {
     CheckResult::one(holds, Finding::about("", vec![Fact::new("", found).wanting(expected)]))
 }

@@ -46,10 +46,6 @@ impl CheckVerb for CelCheck {
         self.0.objects.values().cloned().collect()
     }
 
-    fn code(&self) -> Option<&str> {
-        Some(self.0.cel.source())
-    }
-
     fn objects(&self) -> Vec<&ObjectRef> {
         self.0.objects.values().collect()
     }

@@ -6,7 +6,7 @@ mod tasks;
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use labkit_reports::report::{ClusterReport, Translations};
+use labkit_reports::report::ClusterReport;
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -17,7 +17,7 @@ pub use history::{
 };
 pub use tasks::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, Lesson, Question, QuestionOutline, QuizOptionView,
-    QuizView, RealClusterView, SetbackView, ShownValues, TaskState, TaskText, TaskView, TrialView, Trials,
+    QuizView, RealClusterView, SetbackView, TaskState, TaskText, TaskView, TrialView, Trials,
 };
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -201,10 +201,8 @@ pub struct LostPoints {
     pub title: Text,
     pub live: u32,
     pub graded: u32,
-    /// What the graded run found, in English.
-    pub actual: String,
-    #[serde(flatten)]
-    pub translations: Translations,
+    /// What the graded run found.
+    pub actual: Text,
     /// Steps that succeeded in the running lab but failed in grading, with the error.
     pub failed_steps: Vec<String>,
     /// The first step that had another result in grading.

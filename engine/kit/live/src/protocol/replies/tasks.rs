@@ -3,7 +3,7 @@
 use labkit_checks::QuestionForm;
 use labkit_cluster::TimelineEntry;
 use labkit_reports::finding::Finding;
-use labkit_reports::report::{FaultReport, StepReport, TimelineGap, Translations, Verdict};
+use labkit_reports::report::{FaultReport, StepReport, TimelineGap, Verdict};
 use labkit_screen::Exit;
 use labkit_text::{Language, Text};
 use schemars::JsonSchema;
@@ -208,42 +208,20 @@ pub struct CheckView {
     pub unanswered: Option<String>,
     /// Whether the check fails now, but will pass as soon as the cluster reaches the expected state.
     pub can_still_pass: bool,
-    /// In English.
-    pub expected: String,
-    pub actual: String,
-    #[serde(flatten)]
-    pub translations: Translations,
-    /// The facts about a failure.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub finding: Option<Finding>,
-    pub error: Option<String>,
+    /// Why the check does not pass. It is empty if it does.
+    pub finding: Finding,
+    pub error: Option<Text>,
     pub hint: Option<Text>,
     /// Id of the question whose answer this check evaluates.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub question: Option<String>,
-    /// The values that explain a failure.
-    pub shows: ShownValues,
     /// Whether `labkit trial` can open the run of this check.
     pub is_trial: bool,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct ShownValues {
-    pub expected: bool,
-    pub actual: bool,
 }
 
 impl CheckView {
     pub(crate) fn is_failed_trial(&self) -> bool {
         self.is_trial && matches!(self.verdict, Verdict::Failed | Verdict::NotYet)
-    }
-
-    /// Returns the expected and the actual result in a language.
-    pub fn expected_and_actual(&self, language: Language) -> (&str, &str) {
-        match self.translations.get(language) {
-            Some(values) => (&values.expected, &values.actual),
-            None => (&self.expected, &self.actual),
-        }
     }
 }
 
