@@ -115,7 +115,7 @@ pub struct GradedLab {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct LabVersion {
-    /// Missing in gradebooks of older versions.
+    /// `None` until a run has compared the column with a lab.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lab_digest: Option<String>,
     /// Whether the lab was selected by its path. The course's lab of that name may be another one.

@@ -202,8 +202,8 @@ impl Results {
         };
         let successor = match by_download_name.get(&wanted) {
             Some(successor) => *successor,
-            // Reports of older versions have no source, so only the name can be compared.
-            None if stored.aliases.is_none() => {
+            // Compare only the name, because the report does not record who has submitted the work.
+            None if stored.aliases.is_empty() => {
                 *by_download_name.iter().find(|(key, _)| key.name == *student)?.1
             }
             None => return None,
@@ -271,7 +271,7 @@ fn current_member_id<'a>(stored: &'a StoredReport, roster: &'a Roster) -> &'a st
 fn is_of_former_team(stored: &StoredReport, roster: &Roster) -> bool {
     let source = stored.graded.source.as_ref().filter(|source| source.is_of_class());
     let Some(team) = source.and_then(|source| source.group.as_ref()) else { return false };
-    let ids = stored.aliases.iter().flatten().filter(|id| roster.member_keys.contains_key(*id));
+    let ids = stored.aliases.iter().filter(|id| roster.member_keys.contains_key(*id));
     ids.filter_map(|id| roster.by_id(id)).any(|index| roster.students()[index].team != *team)
 }
 
@@ -290,7 +290,7 @@ fn is_of_former_partner(stored: &StoredReport, roster: &Roster, in_this_run: &BT
     in_this_run.contains(uploader.id.as_str()) && !are_partners
 }
 
-/// Describes the copy of a submission. Returns `None` for a report of the first releases, which lacks the student's ids.
+/// Describes the copy of a submission. Returns `None` if the report lacks the student's ids.
 fn kept_submission(
     stored: &StoredReport,
     copy: &Path,
@@ -299,7 +299,7 @@ fn kept_submission(
 ) -> Option<StudentSubmission> {
     let graded = &stored.graded;
     let lab = &stored.made_with.lab;
-    let aliases = stored.aliases.clone()?;
+    let aliases = stored.aliases.clone();
     Some(StudentSubmission {
         student: graded.student.clone(),
         is_on_roster: roster.by_id(&graded.student).is_some(),
@@ -397,8 +397,7 @@ impl GradedLab {
             if !path.is_file() {
                 continue;
             }
-            let mut class: ClassReport = serde_json::from_slice(&fs::read(&path)?)
-                .map_err(|error| io::Error::other(format!("{}: {error}", path.display())))?;
+            let Some(mut class) = read_json::<ClassReport>(&path)? else { continue };
             // A copy of a lab's folder is not another lab.
             let is_original = folder == out || folder.ends_with(folder_name(&class.lab));
             if is_original && !skipped.contains(&class.lab.as_str()) {

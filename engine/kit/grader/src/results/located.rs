@@ -41,7 +41,7 @@ impl LocatedSubmission {
                 continue;
             };
             let mut names = vec![stored.graded.student];
-            names.extend(stored.aliases.into_iter().flatten());
+            names.extend(stored.aliases);
             names.extend(stored.graded.source.map(|source| source.name));
             return Ok(LocatedSubmission { path, names, seed: Some(stored.graded.seed) });
         }

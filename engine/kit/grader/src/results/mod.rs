@@ -147,15 +147,11 @@ struct ReportToWrite<'a> {
 #[serde(rename_all = "camelCase")]
 struct StoredReport {
     made_with: MadeWith,
-    /// Missing in reports of older versions.
-    #[serde(default)]
     submission_digest: Option<String>,
-    #[serde(default)]
     timed_digest: Option<String>,
-    /// Missing in reports of older versions.
+    /// The student's IDs and names. Empty if the report does not record who has submitted the work.
     #[serde(default)]
-    aliases: Option<Vec<String>>,
-    #[serde(default)]
+    aliases: Vec<String>,
     claim: Option<Claim>,
     #[serde(default)]
     terms: Terms,
@@ -339,7 +335,7 @@ impl Results {
         if submission_digest.is_none() || submission_digest.as_ref() != self.digests.get(&submitted.folder) {
             return EarlierGrade::SubmissionChanged;
         }
-        let is_same_student = aliases.as_ref() == Some(&submitted.aliases)
+        let is_same_student = aliases == submitted.aliases
             && NameInDownload::new(&graded.student, graded.source.as_ref())
                 == NameInDownload::new(&submitted.student, submitted.source.as_ref());
         // The policy or the class may have changed.
