@@ -68,7 +68,13 @@ fn an_override_settles_a_pending_grade() {
     let policy = "kind: GradingPolicy\noverrides: [{student: kim, lab: keys, points: 1}]";
     home.write("grading.yaml", format!("apiVersion: labkit.dev/v1alpha1\n{policy}\n"));
     grade(&home, "keys class --policy grading.yaml", GRADEBOOK).exits_with(0);
+    let gradebook: Value = serde_json::from_str(&home.read("grades/gradebook.json")).unwrap();
+    let kim = &gradebook["students"][0];
+    assert_eq!(kim["student"]["id"], "kim");
+    assert_eq!(kim["grades"][0]["status"], "overridden");
+    assert_eq!(kim["grades"][0]["score"], 1.0);
     assert_eq!(total_of_kim(&home), 10.0);
+    assert!(home.read("grades/import/canvas.csv").contains("Kim"));
 }
 
 #[test]

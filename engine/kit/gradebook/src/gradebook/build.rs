@@ -326,17 +326,10 @@ fn set_score(lab: &GradedLab, graded: &GradedSubmission, grade: &mut Grade) {
 impl Status {
     pub(super) fn of(outcome: Outcome) -> Status {
         match outcome {
+            _ if outcome.is_pending() => Status::Pending,
             Outcome::Graded => Status::Graded,
             Outcome::Refused => Status::Refused,
-            Outcome::OverLimit
-            | Outcome::NoSandbox
-            | Outcome::Unreadable
-            | Outcome::EngineBug
-            | Outcome::NewerRelease
-            | Outcome::NoCluster
-            | Outcome::NoBuild
-            | Outcome::NotPortable => Status::Pending,
-            Outcome::Absent => Status::Absent,
+            _ => Status::Absent,
         }
     }
 }
