@@ -64,6 +64,20 @@ fn kept_submissions_are_replayed_without_their_downloads() {
 }
 
 #[test]
+fn a_damaged_report_is_named_and_costs_no_grade() {
+    let home = class();
+    let before = home.read("grades/gradebook.csv");
+    home.write(REPORT, "{");
+    assert_ne!(home.run(&words("nothing")).err_has(&["keys/reports/1002.json"]).code, Some(0));
+    assert_eq!(home.read(REPORT), "{");
+    assert_eq!(home.read("grades/gradebook.csv"), before);
+
+    grade(&home, "class");
+    let report: Value = serde_json::from_str(&home.read(REPORT)).unwrap();
+    assert_eq!(report["graded"]["points"], 9);
+}
+
+#[test]
 fn the_grades_of_a_lab_that_has_left_the_course_are_marked() {
     let home = class();
     home.write("labs/course.yaml", home.read("labs/course.yaml").replace("keys, ", ""));

@@ -69,6 +69,17 @@ impl Results {
         read_if_valid(&self.folder().join("summary.json"))
     }
 
+    /// Fails if the report of a grade that this run has to keep is damaged, because the grade would be lost.
+    pub fn check_kept_reports(&self, submissions: &[StudentSubmission]) -> io::Result<()> {
+        let earlier = self.earlier_summary().map(|summary| summary.submissions).unwrap_or_default();
+        for graded in earlier.iter().filter(|graded| graded.has_work()) {
+            if !submissions.iter().any(|submitted| submitted.student == graded.student) {
+                read_json::<StoredReport>(&self.report_path(&graded.student, "json"))?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the kept submissions that must be graded again, apart from those of the students in `class`: the lab, labkit
     /// or the terms have changed, or the grader has failed on them. One that was graded with other options is left as it is.
     /// Removes the grades that students have only from a former team.

@@ -305,6 +305,7 @@ impl Run<'_> {
         };
         let results = Results::open(&inputs.output, out, lab, submissions, &inputs.rules, results_options)
             .map_err(|error| RunError::Write(out.to_owned(), error))?;
+        results.check_kept_reports(submissions).map_err(|error| RunError::Read(out.to_owned(), error))?;
         results
             .forget_reassigned_ids(&inputs.roster)
             .map_err(|error| RunError::Write(out.to_owned(), error))?;
