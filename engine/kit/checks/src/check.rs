@@ -17,8 +17,8 @@ use crate::check_verb::{CheckVerb, Input, Sort};
 use crate::some::UsedAliases;
 use crate::verbs::during::During;
 use crate::verbs::{
-    answer, available, can, cel, changed, condition, count, etcd, event, exec, load, logs, outcomes, reach,
-    requests, resource, trace, unchanged, wrote,
+    answer, can, cel, changed, condition, etcd, event, exec, load, logs, outcomes, reach, requests, trace,
+    unchanged, wrote,
 };
 use crate::{combined, says, trial, when};
 
@@ -104,6 +104,14 @@ verbs! {
         /// Advice for a student whose check has failed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub hint: Option<Text>,
+        /// Whether the check gets no time to settle, whatever its verb. Only the loader sets it.
+        #[serde(default, skip_serializing)]
+        #[schemars(skip)]
+        pub is_immediate: bool,
+        /// The verb in the lab's file, if the loader has replaced it. Only digests depend on it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[schemars(skip)]
+        pub converted_from: Option<serde_json::Value>,
         /// The values of variants that a report must not show.
         #[serde(skip)]
         pub secrets: Secrets,
@@ -146,16 +154,10 @@ verbs! {
         "all" all: combined::All,
         /// At least one of these checks holds.
         "any" any: combined::Any,
-        /// Checks the fields of an object, or that it does not exist.
-        "resource" resource: resource::ResourceCheck,
         /// Checks a condition of an object, such as Ready or Available.
         "condition" condition: condition::ConditionCheck,
         /// Evaluates a CEL expression, which must be true.
         "cel" cel: cel::CelCheck,
-        /// Counts objects.
-        "count" count: count::Count,
-        /// Counts the ready pods of a workload or a Service.
-        "available" available: available::AvailableCheck,
         /// Counts the changes of objects or keys since the start of the task.
         "changed" changed: changed::ChangedCheck,
         /// Checks that objects are as they were at the start of the task.

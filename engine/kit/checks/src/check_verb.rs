@@ -49,7 +49,7 @@ impl Sort {
     }
 }
 
-/// A kind of check, such as `count`. The rest of labkit learns the properties of a kind only from this trait.
+/// A kind of check, such as `has`. The rest of labkit learns the properties of a kind only from this trait.
 pub trait CheckVerb: Send + Sync {
     fn input(&self) -> Input;
 

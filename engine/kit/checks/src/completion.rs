@@ -14,16 +14,6 @@ use crate::combined::All;
 use crate::trial::TrialCheck;
 use crate::verbs::outcomes::SETTLING_TIME;
 
-/// The checks that get time to settle if they have no time window.
-#[derive(Debug, Clone, Copy)]
-pub enum Settling {
-    /// The trial of a program waits until the program has settled.
-    None,
-    Outcomes,
-    /// Also the checks that look into pods or at conditions.
-    OutcomesAndPods,
-}
-
 impl Check {
     /// The checks in `all` or `any`.
     pub fn parts(&self) -> &[Check] {
@@ -108,45 +98,41 @@ impl Check {
 
     /// Gives the check its time to settle, and turns it into a trial if it needs one.
     /// It must have its titles and its secrets.
-    pub fn complete(&mut self, settling: Settling) {
-        self.complete_within_trial(settling);
+    pub fn complete(&mut self) {
+        self.complete_within_trial();
         // A script could change the student's cluster.
         if !self.when.is_empty() || self.script.is_some() {
             *self = std::mem::take(self).into_trial();
         }
     }
 
-    fn complete_within_trial(&mut self, settling: Settling) {
+    fn complete_within_trial(&mut self) {
+        // The trial of a program waits until the program has settled.
         let tries_program = self.trial.as_ref().is_some_and(|trial| trial.program.is_some());
-        let inner_settling = if tries_program { Settling::None } else { settling };
+        let is_immediate = self.is_immediate || tries_program;
         let hiding = self.empty_with_same_secrets();
         let is_trial = self.trial.is_some();
         for (number, inner) in (1..).zip(self.inner_mut()) {
             hiding.pass_on_hiding(inner);
+            inner.is_immediate |= is_immediate;
             if inner.id.is_empty() {
                 inner.id = format!("part-{number}");
             }
             if is_trial {
-                inner.complete_within_trial(inner_settling);
+                inner.complete_within_trial();
             } else {
-                inner.complete(inner_settling);
+                inner.complete();
             }
         }
-        self.settles = self.needs_time(settling);
+        self.settles = self.needs_time();
         if self.settles && self.timing() == Timing::AtTheEnd {
             self.eventually = Some(SETTLING_TIME);
         }
     }
 
-    fn needs_time(&self, settling: Settling) -> bool {
+    fn needs_time(&self) -> bool {
         let (name, verb) = self.verb();
-        match settling {
-            Settling::None => false,
-            Settling::Outcomes => verb.is_outcome(),
-            Settling::OutcomesAndPods => {
-                verb.is_outcome() || matches!(name, "condition" | "exec" | "logs" | "reach")
-            }
-        }
+        !self.is_immediate && (verb.is_outcome() || matches!(name, "condition" | "exec" | "logs" | "reach"))
     }
 
     /// Says what the trial for `when` or for a script does.

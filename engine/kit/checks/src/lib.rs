@@ -54,7 +54,6 @@ use labkit_test_translations as _;
 pub use at_rest::{judge_at_rest, last_in_copy};
 pub use check::{Check, Timing};
 pub use check_verb::{Input, Sort};
-pub use completion::Settling;
 pub use in_place::judge_in_place;
 pub use last_wait::{watch_answers, watch_events};
 pub use may_change::MAY_CHANGE;

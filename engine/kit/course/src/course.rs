@@ -208,7 +208,7 @@ mod tests {
         let sessions: Vec<_> =
             sessions.iter().map(|(id, labs)| json!({"id": id, "title": "T", "labs": labs})).collect();
         let course =
-            json!({"apiVersion": ApiVersion::V1Alpha1, "kind": "Course", "title": "T", "sessions": sessions});
+            json!({"apiVersion": ApiVersion::V1, "kind": "Course", "title": "T", "sessions": sessions});
         let course: Course = serde_json::from_value(course).unwrap();
         let numbers = course.numbers(|folder| Some(folder.split_once('=')?.1.to_owned()));
         assert_eq!(numbers.values().collect::<Vec<_>>(), expected);

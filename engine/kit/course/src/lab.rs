@@ -81,6 +81,10 @@ pub struct Lab {
     /// No file can set this.
     #[serde(skip)]
     pub is_playground: bool,
+    /// Whether `submission.allow` and `cluster.unknownImages` get no defaults. Only the loader sets it.
+    #[serde(default, skip_serializing)]
+    #[schemars(skip)]
+    pub skips_defaults: bool,
 }
 
 /// Makes the schema require checks with points in every task, except in an exam handout. The checks of a trial need no
@@ -103,11 +107,9 @@ pub enum PictureView {
 /// The version of the file format.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum ApiVersion {
+    #[default]
     #[serde(rename = "labkit.dev/v1")]
     V1,
-    #[default]
-    #[serde(rename = "labkit.dev/v1alpha1")]
-    V1Alpha1,
 }
 
 /// `Lab`, the kind of this file.
@@ -140,8 +142,9 @@ pub struct SubmissionRules {
     /// refuses them at once. To restrict requests to the cluster, use `mayChange`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub forbid: Vec<String>,
-    /// Only in v1alpha1: the verbs that a submission's steps may use. Answers are always allowed.
+    /// The verbs that a submission's steps may use, besides answers. Only the loader sets them.
     #[serde(default)]
+    #[schemars(skip)]
     pub allow: Vec<String>,
     /// Steps that an earlier version of the lab ran automatically and that the student now performs. They are prepended
     /// to submissions made for that version.

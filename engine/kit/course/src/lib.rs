@@ -5,7 +5,7 @@
 //! - `availability`: how much of a lab students get at a time.
 //! - `real_cluster`: the settings for a real cluster, and the parts of a lab that need the simulation.
 //! - [`page`]: a page in Markdown. [`translations`]: the languages of a course. [`syllabus`]: where it teaches what.
-//! - `load`: reads and validates all of these, through the trait [`Files`] in `source`.
+//! - `load`: reads and validates all of these, through the trait [`Files`] in `source`. Only it knows the formats of earlier releases.
 //!
 //! Invariants: this crate opens no files and boots no cluster. It reports all problems of all files at once.
 
@@ -37,7 +37,7 @@ pub use availability::Availability;
 pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
 pub use earlier_run::{EARLIER_RUNS_MAX, EarlierRun, WorkItem, origin_of};
 pub use key_seed::KeySeed;
-pub use lab::{ApiVersion, Lab, PictureView};
+pub use lab::{Lab, PictureView};
 pub use load::{
     BuiltInCourse, CHAPTERS, EditedCourse, Homework, LECTURER, LabFolder, LabLock, LabOutline, LoadedCourse,
     Lock, MergedDefinition, Page, PolicyFile, UNTRUSTED_FILE, add_lab_to_course, check_pointers,

@@ -14,9 +14,6 @@ use crate::submission::Submission;
 /// The fields of a condition that a check may have beside `cel`. The loader moves them into it.
 pub(crate) const BESIDE_CEL: [&str; 2] = ["objects", "history"];
 
-/// The verbs of checks that an outcome replaces, each with its replacement. They still load.
-const REPLACED_VERBS: [(&str, &str); 3] = [("resource", "has"), ("count", "has"), ("available", "pods")];
-
 /// All schemas, by file name under `schemas/`.
 pub fn schemas() -> BTreeMap<&'static str, Value> {
     BTreeMap::from([
@@ -68,35 +65,7 @@ fn lab_as_written() -> Value {
         "description": "A file in the lab's folder. Its objects count as if they were written here, as the `manifest`.",
     });
     *apply = json!({"description": apply["description"], "anyOf": [{"$ref": apply["$ref"]}, path]});
-    hide_replaced_verbs(&mut schema["$defs"]["Check"]);
-    remove_unused_definitions(&mut schema);
     schema
-}
-
-/// Editors and the manual offer only `properties`. A pattern keeps the labs that use these verbs valid.
-fn hide_replaced_verbs(check: &mut Value) {
-    for (verb, outcome) in REPLACED_VERBS {
-        if let Value::Object(properties) = &mut check["properties"] {
-            properties.shift_remove(verb);
-        }
-        if let Value::Array(verbs) = &mut check["x-one-of-fields"]["fields"] {
-            verbs.retain(|name| name != verb);
-        }
-        check["patternProperties"][format!("^{verb}$")] =
-            json!({"deprecated": true, "deprecationMessage": format!("Use `{outcome}`.")});
-    }
-}
-
-fn remove_unused_definitions(schema: &mut Value) {
-    loop {
-        let text = schema.to_string();
-        let Value::Object(definitions) = &mut schema["$defs"] else { return };
-        let count = definitions.len();
-        definitions.retain(|name, _| text.contains(&format!("\"#/$defs/{name}\"")));
-        if definitions.len() == count {
-            return;
-        }
-    }
 }
 
 pub(crate) fn policy() -> Value {
@@ -163,20 +132,13 @@ mod tests {
     }
 
     #[test]
-    fn replaced_verbs_are_accepted_but_not_offered() {
-        let published = lab_as_written();
-        for (verb, outcome) in REPLACED_VERBS {
-            let offered = &published["$defs"]["Check"]["properties"];
-            assert!(offered.get(verb).is_none() && offered.get(outcome).is_some(), "{verb}");
-            assert!(lab()["$defs"]["Check"]["properties"].get(verb).is_some(), "{verb}");
-        }
-        assert!(published["$defs"].get("ResourceCheck").is_none());
+    fn the_schema_for_editors_accepts_the_path_of_a_manifest() {
         let lab = json!({
             "apiVersion": "labkit.dev/v1", "kind": "Lab", "metadata": {"name": "web"}, "title": "Web", "minutes": 1,
             "cluster": "basic", "setup": [{"apply": "setup/web.yaml"}],
-            "tasks": [{"id": "a", "checks": [{"id": "b", "points": 1, "count": {"of": "pods", "is": 1}}]}],
+            "tasks": [{"id": "a", "checks": [{"id": "b", "points": 1, "has": "pods"}]}],
         });
-        assert!(jsonschema::is_valid(&published, &lab));
+        assert!(jsonschema::is_valid(&lab_as_written(), &lab));
     }
 
     #[test]

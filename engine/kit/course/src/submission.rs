@@ -12,12 +12,12 @@ use labkit_sim::Edition;
 use labkit_steps::{ProgramStep, Step};
 use labkit_text::Text;
 use schemars::JsonSchema;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::earlier_run::{EARLIER_RUNS_MAX, EarlierRun};
 use crate::key_seed::KeySeed;
-use crate::lab::{ApiVersion, Lab};
+use crate::lab::ApiVersion;
 use crate::mode::Mode;
 use crate::variants::{starting_seed, template_values};
 use crate::webhook_answer::{ANSWERS_MAX, WebhookAnswer};
@@ -52,7 +52,7 @@ pub struct Submission {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub observed: BTreeMap<String, Value>,
     /// Details of the live run, for an exact replay. `labkit submit` writes them. They earn no points.
-    #[serde(default, deserialize_with = "with_edition", skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub played: Option<Played>,
     /// The checks that must fail. Used only in `wrong/*`; ignored in a student's submission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -192,14 +192,6 @@ pub struct Equivalent {
     pub because: Text,
 }
 
-fn with_edition<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Played>, D::Error> {
-    let mut played = Option::<Played>::deserialize(deserializer)?;
-    if let Some(played) = &mut played {
-        played.edition = played.edition.with_marks(&mut played.winners);
-    }
-    Ok(played)
-}
-
 impl Played {
     /// The seed of the variants that the student worked with.
     pub fn seed(&self, lab: &str) -> u64 {
@@ -235,22 +227,6 @@ impl Submission {
 
     pub fn has_timed_steps(&self) -> bool {
         self.steps.iter().any(|step| step.at.is_some())
-    }
-
-    /// Whether the submission was made for an earlier version of the lab. Such a submission has no `played`. It either has
-    /// `observed` values from `labkit submit`, or refers to a fault that the earlier version injected.
-    pub fn is_for_earlier_version_of(&self, lab: &Lab) -> bool {
-        if self.played.is_some() {
-            return false;
-        }
-        let faults = |steps: &[Step]| -> Vec<String> {
-            steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect()
-        };
-        let made = faults(&self.steps);
-        let refers_to = |fault: &String| {
-            !made.contains(fault) && self.steps.iter().any(|step| step.reads("faults", fault))
-        };
-        !self.observed.is_empty() || faults(&lab.submission.earlier).iter().any(refers_to)
     }
 
     /// The duration of the recorded run, or zero if the submission was written by hand.

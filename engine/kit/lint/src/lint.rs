@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use labkit_checks::{Timing, refused_by_form};
-use labkit_course::{ApiVersion, LabFolder, Submission, UNTRUSTED_FILE, kubeadm};
+use labkit_course::{LabFolder, Submission, UNTRUSTED_FILE, kubeadm};
 use labkit_replay::{GradeOptions, GradedRun, Grading, Keep, Observation, for_verdicts, grade};
 use labkit_reports::report::{GapReport, Pasted, Report, Verdict};
 use labkit_text::{Text, text};
@@ -417,12 +417,12 @@ fn refused_answers(report: &Report) -> Vec<RefusedAnswer> {
 
 /// Reports the gaps of the simulation that the solution has met.
 ///
-/// A solution that meets a gap may not work on a real cluster. That is only a warning for a lab in the first format, and
-/// for an image or a repository, which the author knows better than labkit, and for a stand-in that the lab allows.
+/// A solution that meets a gap may not work on a real cluster. That is only a warning for an image or a repository,
+/// which the author knows better than labkit, and for a stand-in that the lab allows.
 fn report_gaps(lab: &LabFolder, gaps: &[GapReport], result: &mut LintResult) {
     for GapReport { text: gap, is_offline, is_stand_in, .. } in gaps {
         let is_declared = *is_stand_in && lab.lab.allows_stand_ins();
-        let is_problem = lab.lab.api_version == ApiVersion::V1 && !is_offline && !is_declared;
+        let is_problem = !is_offline && !is_declared;
         let findings = if is_problem { &mut result.problems } else { &mut result.warnings };
         findings.push(text!("solution: labkit differs from a real system here: {gap}"));
     }

@@ -56,7 +56,7 @@ pub fn grading_digest(lab: &Lab) -> u64 {
         task.needs.clear();
         task.ends_with.clear();
     }
-    let mut lab = serde_json::to_value(graded).expect("a lab is plain data");
+    let mut lab = graded.to_unconverted_json();
     if let Some(fields) = lab.as_object_mut() {
         fields.shift_remove("picture");
     }

@@ -2,12 +2,10 @@
 //! `during`, `ingress_routes`, `pod_or_node`, `selection` and `text_match` are parts of them.
 
 pub(crate) mod answer;
-pub(crate) mod available;
 pub(crate) mod can;
 pub(crate) mod cel;
 pub(crate) mod changed;
 pub(crate) mod condition;
-pub(crate) mod count;
 pub(crate) mod during;
 pub(crate) mod etcd;
 pub(crate) mod event;
@@ -19,7 +17,6 @@ pub(crate) mod outcomes;
 mod pod_or_node;
 pub(crate) mod reach;
 pub(crate) mod requests;
-pub(crate) mod resource;
 mod script;
 pub(crate) mod selection;
 mod text_match;

@@ -97,10 +97,6 @@ impl Selection {
     }
 }
 
-pub(super) fn labels(object: &Value) -> BTreeMap<String, String> {
-    BTreeMap::deserialize(&object["metadata"]["labels"]).unwrap_or_default()
-}
-
 /// Whether `path` is this field or lies below it.
 pub(super) fn covers(field: &str, path: &str) -> bool {
     path.strip_prefix(field).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))

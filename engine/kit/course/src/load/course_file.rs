@@ -5,6 +5,7 @@ use std::ops::Range;
 use labkit_notation::document::{Document, Part, to_flow_yaml};
 use serde_json::{Value, json};
 
+use super::earlier;
 use crate::course::{Course, LabEntry};
 
 /// A `course.yaml` to which a lab was added.
@@ -22,7 +23,7 @@ pub fn add_lab_to_course(text: &str, new: &LabEntry) -> Option<EditedCourse> {
     let (mark, text) = text.strip_prefix('\u{feff}').map_or(("", text), |text| ("\u{feff}", text));
     let document = Document::parse("course.yaml", text).ok()?;
     let mut expected = document.value();
-    let Course { sessions, .. } = serde_json::from_value(expected.clone()).ok()?;
+    let Course { sessions, .. } = earlier::deserialize(expected.clone()).ok()?;
     let (parent, name) = parent_and_name(&new.lab);
     if sessions.iter().flat_map(|session| &session.labs).any(|entry| entry.name() == name) {
         return None;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_checks::{Check, Settling, Task, YOUR_TURN};
+use labkit_checks::{Check, Task, YOUR_TURN};
 use labkit_cluster::node::{ImageName, UnknownImages};
 use labkit_notation::template::{Pass, substitute};
 use labkit_run::{MASK, Secrets};
@@ -12,13 +12,13 @@ use serde_json::Value;
 
 use super::inputs::{self, WrittenTrial};
 use super::instructions::printed_texts;
-use crate::lab::{ApiVersion, Lab};
+use crate::lab::Lab;
 use crate::variants::{template_values, uses_variant};
 
 impl Lab {
-    /// Applies the defaults of the lab's API version. No task or check is added, so JSON pointers into the file stay valid.
+    /// Applies the defaults. No task or check is added, so JSON pointers into the file stay valid.
     pub(super) fn with_defaults(mut self) -> Lab {
-        if self.api_version == ApiVersion::V1 {
+        if !self.skips_defaults {
             let allowed = Step::VERBS.iter().filter(|verb| !DISRUPTIONS.contains(verb) && **verb != "script");
             let allowed = allowed.filter(|verb| !self.submission.forbids(verb));
             self.submission.allow = allowed.map(|verb| (*verb).to_owned()).collect();
@@ -45,9 +45,9 @@ impl Lab {
         self
     }
 
-    /// Whether the author has declared that unknown images run as stand-ins.
+    /// Whether unknown images run as stand-ins.
     pub fn allows_stand_ins(&self) -> bool {
-        self.cluster.unknown_images == Some(UnknownImages::StandIn)
+        self.cluster.unknown_images != Some(UnknownImages::Refused)
     }
 
     /// Whether the student has to find the cause of a failure in this task.
@@ -141,10 +141,7 @@ impl TaskContext<'_> {
         let hidden = self.undisclosed(&[&written["title"], &written["trial"]["does"]]);
         check.secrets = Secrets::of(written, &hidden);
         check.add_titles(&as_shown(written, self.variants, &hidden));
-        check.complete(match self.lab.api_version {
-            ApiVersion::V1 => Settling::OutcomesAndPods,
-            ApiVersion::V1Alpha1 => Settling::Outcomes,
-        });
+        check.complete();
         let Some(trial) = check.trial.as_mut().filter(|trial| trial.program.is_some()) else { return };
         inputs::inherit(trial, self.definitions);
         let written_trial = WrittenTrial {

@@ -6,6 +6,7 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::Part;
 use labkit_text::text;
 
+use super::earlier;
 use super::reader::{self, FileKind, LoadedFile};
 use super::{inline, read_lab, readme, references, renamed_copy};
 use crate::drills::{
@@ -161,7 +162,7 @@ fn load_cause(files: &dyn Files, folder: &str, path: &str, lab: &Lab) -> Result<
     if !problems.is_empty() {
         return Err(problems);
     }
-    Ok(serde_json::from_value(cause).expect("the cause was valid before its files were embedded"))
+    Ok(earlier::deserialize(cause).expect("the cause was valid before its files were embedded"))
 }
 
 /// Replaces the file names in steps by manifests, because the folder of a drill has no other files.

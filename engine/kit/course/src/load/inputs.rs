@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use labkit_checks::{Check, Inputs, Settling, TrialCheck};
+use labkit_checks::{Inputs, TrialCheck};
 use labkit_notation::template::{Pass, substitute};
 use labkit_run::program_cases::Case;
 use labkit_steps::{Apply, Manifest, Step, documents};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
+use super::earlier;
 use super::filling::fill_in_check;
 use crate::variants::{Variant, draw_inputs, template_values, uses_variant};
 
@@ -95,11 +96,11 @@ impl WrittenTrial {
         let inputs = self.inputs_of(case);
         substitute(&mut written, &template_values(&inputs), Pass::First);
         fill_in_check(&mut written, &template_values(&self.variants));
-        let mut check: Check =
-            serde_json::from_value(written.clone()).expect("the loader has validated every input");
+        let mut check =
+            earlier::deserialize_check(written.clone()).expect("the loader has validated every input");
         check.add_titles(&written);
         check.pass_on_object(None);
-        check.complete(Settling::None);
+        check.complete();
         let mut trial = check.trial.expect("the check has a trial");
         let mut values = self.variants.clone();
         values.extend(inputs.clone());

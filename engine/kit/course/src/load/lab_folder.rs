@@ -11,6 +11,7 @@ use labkit_sim::Seed;
 use labkit_text::{Language, text};
 use serde_json::Value;
 
+use super::earlier;
 use super::edits::{items, remove};
 use super::filling::with_variants;
 use super::instructions;
@@ -53,7 +54,8 @@ pub struct LabFolder {
     /// The problems of the lab's own submissions, by names such as `solution` and `wrong/NAME`. Such a submission is
     /// empty or left out above. The lab runs without them, so that its author can record new ones.
     pub invalid: BTreeMap<String, Vec<Diagnostic>>,
-    /// Content of `lab.yaml` with its parts and the files that it refers to, before variants are filled in.
+    /// Content of `lab.yaml` with its parts and the files that it refers to, before variants are filled in. It is in the
+    /// format of its file.
     pub(super) document: Value,
 }
 
@@ -81,6 +83,7 @@ impl LabFolder {
             tasks: Vec::new(),
             exam: None,
             is_playground: false,
+            skips_defaults: true,
         };
         LabFolder {
             dir: PathBuf::new(),
@@ -157,7 +160,7 @@ impl LabFolder {
             return instructions::with_folded_advice(self.lab.clone(), &readme);
         }
         let lab = with_variants(&self.document, values);
-        let mut lab: Lab = serde_json::from_value(lab).expect("the loader has validated every variant");
+        let mut lab: Lab = earlier::deserialize(lab).expect("the loader has validated every variant");
         lab.keep_steps_for(values);
         let lab = lab.completed(&self.document, values, secret, &self.readme);
         instructions::with_folded_advice(lab, &readme)
@@ -177,7 +180,7 @@ impl LabFolder {
         let mut document = self.document.clone();
         edit(&mut document);
         let first_sample = variants::samples(&self.lab.variants).remove(0);
-        let lab: Lab = serde_json::from_value(with_variants(&document, &first_sample)).ok()?;
+        let lab: Lab = earlier::deserialize(with_variants(&document, &first_sample)).ok()?;
         Some(lab.completed(&document, &first_sample, &first_sample, &self.readme))
     }
 

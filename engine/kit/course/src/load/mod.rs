@@ -5,6 +5,7 @@ mod built_in;
 mod course_file;
 mod defaults;
 mod drills;
+mod earlier;
 mod edits;
 mod filling;
 mod handout;
@@ -229,7 +230,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     let skeletons = programs::skeletons(files, folder, &loaded, &mut problems);
     let command_files = programs::command_files(files, folder, &loaded, &mut problems);
     let first_sample = variants::samples(&loaded.typed.variants).remove(0);
-    let lab: Lab = serde_json::from_value(with_variants(&document, &first_sample))
+    let lab: Lab = earlier::deserialize(with_variants(&document, &first_sample))
         .expect("the lab was valid before its files were embedded");
     if !problems.is_empty() {
         return Err(problems);

@@ -1,5 +1,5 @@
-//! Reads a YAML file into its Rust type: decodes, parses, fills in variants, validates against the schema and
-//! deserializes.
+//! Reads a YAML file into its Rust type: decodes, parses, fills in variants, converts earlier formats, validates
+//! against the schema and deserializes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -11,7 +11,7 @@ use labkit_notation::template::{self, Pass};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::{aliases, scalars};
+use super::{aliases, earlier, scalars};
 use crate::schema;
 use crate::source::Files;
 use crate::variants::template_values;
@@ -31,7 +31,7 @@ pub(super) enum FileKind {
 /// A file that is valid according to its schema.
 pub(super) struct LoadedFile<T> {
     pub document: Document,
-    /// Content of the file, before templates are filled in.
+    /// Content of the file, before templates are filled in and earlier formats are converted.
     pub value: Value,
     pub typed: T,
 }
@@ -110,6 +110,7 @@ fn read_text<T: DeserializeOwned>(
         document.nest(&path, "cel", &schema::BESIDE_CEL);
     }
     let mut value = scalars::content(&document);
+    earlier::keep_positions(&mut document, &value);
     let variants = prepare(&document, &mut value)?;
     let typed = deserialize(&document, &value, schema, &variants)?;
     Ok(LoadedFile { document, value, typed })
@@ -129,10 +130,10 @@ pub(super) fn deserialize<T: DeserializeOwned>(
     let mut content = value.clone();
     aliases::fill_in_samples(&mut content);
     template::substitute(&mut content, &template_values(variants), Pass::First);
+    let internal = earlier::convert(&mut content);
     let problems = schema.map_or_else(Vec::new, |kind| kind.violations(document, &content));
     if !problems.is_empty() {
         return Err(problems);
     }
-    serde_json::from_value(content)
-        .map_err(|error| vec![document.problem("", Part::Value, error.to_string())])
+    internal.deserialize(content).map_err(|error| vec![document.problem("", Part::Value, error.to_string())])
 }

@@ -23,7 +23,7 @@ use crate::availability::{release_time, solutions_time};
 use crate::course::Course;
 use crate::drills::Cause;
 use crate::kubeadm;
-use crate::lab::{ApiVersion, Lab, SubmissionRules};
+use crate::lab::{Lab, SubmissionRules};
 use crate::submission::Submission;
 use crate::variants::{Variant, is_template_of};
 
@@ -208,7 +208,7 @@ fn validate_lab(validator: &mut Validator<'_>, lab: &Lab, value: &Value, folder:
     if let Some(node) = &lab.terminal {
         validator.one_of("/terminal", &text!("node"), node, &validator.node_names());
     }
-    validate_submission_rules(validator, lab, value);
+    validate_submission_rules(validator, lab);
     validate_variants(validator, lab);
     validate_combinations(validator, lab);
     validate_templates(validator, value, lab);
@@ -242,20 +242,8 @@ fn validate_ids(validator: &mut Validator<'_>, lab: &Lab) {
     validate_unique(validator, &text!("fault"), fault_ids);
 }
 
-fn validate_submission_rules(validator: &mut Validator<'_>, lab: &Lab, value: &Value) {
+fn validate_submission_rules(validator: &mut Validator<'_>, lab: &Lab) {
     let rules = &lab.submission;
-    match lab.api_version {
-        ApiVersion::V1 if !value["submission"]["allow"].is_null() => {
-            validator.report(
-                "/submission/allow",
-                text!("labkit.dev/v1 allows every action; remove `allow`, or use `forbid`"),
-            );
-        }
-        ApiVersion::V1Alpha1 if !rules.forbid.is_empty() => {
-            validator.report("/submission/forbid", text!("`forbid` needs `apiVersion: labkit.dev/v1`"));
-        }
-        _ => {}
-    }
     for (index, verb) in rules.allow.iter().enumerate() {
         validator.one_of(&format!("/submission/allow/{index}"), &text!("verb"), verb, Step::VERBS);
     }

@@ -46,6 +46,7 @@ pub(super) fn content(document: &Document) -> Value {
 /// Reads the patterns and manifests in a check as kubectl would. `outer` is the kind in the `of` of the enclosing check.
 fn read_patterns(check: &mut Value, spellings: &Value, outer: Option<&'static GroupVersionKind>) {
     let inherited = check.get("of").map_or(outer, built_in_kind);
+    // This precedes the conversion of `resource`, because the digest of a lab has these values.
     for (verb, field) in [("resource", "object"), ("has", "fields")] {
         let kind = check[verb].get("of").map_or(inherited, built_in_kind);
         if let Some(fields) = check.pointer_mut(&format!("/{verb}/{field}")) {
@@ -88,21 +89,40 @@ fn read_pod_traits(traits: &mut Value, spellings: &Value) {
 
 /// The JSON pointers of all checks of a lab, including those in other checks.
 pub fn check_pointers(file: &Value) -> Vec<String> {
-    let within = |list: String| {
-        let length = file.pointer(&list).and_then(Value::as_array).map_or(0, Vec::len);
-        (0..length).map(move |index| format!("{list}/{index}"))
-    };
-    let mut checks: Vec<_> =
-        within("/tasks".to_owned()).flat_map(|task| within(format!("{task}/checks"))).collect();
+    checks_in_tasks(file, &["checks"])
+}
+
+/// Like [`check_pointers`], with the conditions of the tasks.
+pub(super) fn checks_and_conditions(file: &Value) -> Vec<String> {
+    checks_in_tasks(file, &["checks", "needs", "endsWith"])
+}
+
+fn checks_in_tasks(file: &Value, lists: &[&str]) -> Vec<String> {
+    let mut checks = Vec::new();
+    for task in item_pointers(file, "/tasks") {
+        for list in lists {
+            checks.extend(item_pointers(file, &format!("{task}/{list}")));
+        }
+    }
+    with_inner_checks(file, checks)
+}
+
+/// Adds the JSON pointers of the checks in these checks.
+pub(super) fn with_inner_checks(file: &Value, mut checks: Vec<String>) -> Vec<String> {
     // The list grows while it is searched.
     let mut next = 0;
     while let Some(check) = checks.get(next).cloned() {
         for list in ["all", "any", "trial/checks"] {
-            checks.extend(within(format!("{check}/{list}")));
+            checks.extend(item_pointers(file, &format!("{check}/{list}")));
         }
         next += 1;
     }
     checks
+}
+
+fn item_pointers(file: &Value, list: &str) -> Vec<String> {
+    let length = file.pointer(list).and_then(Value::as_array).map_or(0, Vec::len);
+    (0..length).map(|index| format!("{list}/{index}")).collect()
 }
 
 /// The JSON pointers at which a lab, a submission or a cause of drills can have a list of steps.

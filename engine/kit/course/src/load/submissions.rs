@@ -15,7 +15,7 @@ use super::manifests::{Homework, manifest_files};
 use super::names::known_names;
 use super::program_edits::Originals;
 use super::reader::{self, FileKind, LoadedFile};
-use super::{inline, references};
+use super::{earlier, inline, references};
 use crate::lab::Lab;
 use crate::source::{Files, is_absent, join};
 use crate::submission::Submission;
@@ -184,11 +184,12 @@ fn load(
     }
     problems.extend(script_problem(&loaded, author));
     problems.extend(of_files);
-    if problems.is_empty() {
-        Ok(serde_json::from_value(value).expect("the submission was valid before its files were embedded"))
-    } else {
-        Err(problems)
+    if !problems.is_empty() {
+        return Err(problems);
     }
+    let submission =
+        earlier::deserialize(value).expect("the submission was valid before its files were embedded");
+    Ok(earlier::convert_submission(submission, lab))
 }
 
 /// Removes the recorded work on the last tasks and on the questions that the lab has lost since.

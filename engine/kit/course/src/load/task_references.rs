@@ -142,7 +142,7 @@ fn validate_trial(validator: &mut Validator<'_>, at: &str, check: &Check, trial:
     }
     validate_trial_files(validator, &format!("{at}/files"), trial);
     if let Some(name) = &trial.program {
-        validate_trial_program(validator, &format!("{at}/program"), name, trial, lab);
+        validate_trial_program(validator, &format!("{at}/program"), name, trial);
     } else if trial.quiet || !trial.faults.is_empty() {
         validator.report(&at, text!("`faults` and `quiet` need `program`"));
     }
@@ -161,20 +161,11 @@ fn validate_trial_files(validator: &mut Validator<'_>, at: &str, trial: &TrialCh
     }
 }
 
-fn validate_trial_program(
-    validator: &mut Validator<'_>,
-    at: &str,
-    name: &str,
-    trial: &TrialCheck,
-    lab: &Lab,
-) {
+fn validate_trial_program(validator: &mut Validator<'_>, at: &str, name: &str, trial: &TrialCheck) {
     let programs = validator.programs.clone();
     validator.one_of(at, &text!("program"), name, &programs);
     if trial.on == Some(Ground::Copy) || !trial.files.is_empty() {
         validator.report(at, text!("the trial of a program gets only its source; remove `on` and `files`"));
-    }
-    if !lab.submission.allow.iter().any(|verb| verb == "program") {
-        validator.report(at, text!("students cannot submit a program; add `program` to `submission.allow`"));
     }
 }
 

@@ -35,6 +35,8 @@ pub struct Document {
     pub file: String,
     pub source: Arc<str>,
     root: Node,
+    /// JSON pointers, each with the one that is located in its place.
+    redirects: Vec<(String, String)>,
 }
 
 #[derive(Debug, Clone)]
@@ -88,7 +90,9 @@ impl Document {
         let mut reader = Reader::new(file, &source);
         let root = reader.read();
         match root {
-            Some(root) if reader.problems.is_empty() => Ok(Document { file: file.to_owned(), source, root }),
+            Some(root) if reader.problems.is_empty() => {
+                Ok(Document { file: file.to_owned(), source, root, redirects: Vec::new() })
+            }
             _ => Err(reader.problems),
         }
     }
@@ -111,8 +115,16 @@ impl Document {
         self.root.nest(path, key, others);
     }
 
+    /// Locates a JSON pointer, and those below it, at `target`. The first redirect that applies counts.
+    pub fn redirect(&mut self, pointer: String, target: String) {
+        self.redirects.push((pointer, target));
+    }
+
     /// Returns the position of a JSON pointer, or of its nearest existing parent.
     pub fn locate(&self, pointer: &str, part: Part) -> Range<usize> {
+        let redirected =
+            self.redirects.iter().find_map(|(from, to)| Some(format!("{to}{}", pointer.strip_prefix(from)?)));
+        let pointer = redirected.as_deref().unwrap_or(pointer);
         let mut node = &self.root;
         let mut span = first_line(&self.source, node.span.clone());
         for segment in pointer.split('/').skip(1) {

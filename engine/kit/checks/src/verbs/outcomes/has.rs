@@ -37,6 +37,11 @@ pub struct Has {
     /// The number of objects that must match. By default, all must match, and there must be one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<Amount>,
+    /// Whether each value of the pattern is a condition of its own for `partial`, even one that the kind lacks. Only the
+    /// loader sets it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
+    pub counts_values: bool,
 }
 
 string_or_mapping!(Has);
@@ -68,8 +73,20 @@ impl CheckVerb for Has {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let found = run.read(&self.of).await;
-            CheckResult::of_outcome(found.map(|found| self.problem(objects_of(&found), run)))
+            let found = match run.read(&self.of).await {
+                Ok(found) => found,
+                Err(error) => return CheckResult::failed(error),
+            };
+            let objects = objects_of(&found);
+            let mut result = CheckResult::of_outcome(Ok(self.problem(objects, run)));
+            if self.counts_values
+                && let (Some(pattern), [object]) = (&self.fields, objects)
+            {
+                let comparison = compare(pattern, object);
+                result.total = comparison.value_count.max(1);
+                result.held = result.total.saturating_sub(comparison.differences.len() as u32);
+            }
+            result
         })
     }
 
@@ -83,7 +100,9 @@ impl CheckVerb for Has {
         if let Some(pattern) = &self.fields {
             let at = format!("{at}/fields");
             validator.pattern(&at, pattern);
-            validator.pattern_fields(&at, pattern, shape_of(&self.of));
+            if !self.counts_values {
+                validator.pattern_fields(&at, pattern, shape_of(&self.of));
+            }
         }
     }
 }
@@ -184,7 +203,7 @@ impl Matches {
             if of.kind == "Secret" {
                 encode_string_data(&mut fields);
             }
-            Has { of, fields: Some(fields), count: None }
+            Has { of, fields: Some(fields), ..Has::default() }
         };
         self.0.manifest.iter().flat_map(documents).flatten().map(part).collect()
     }

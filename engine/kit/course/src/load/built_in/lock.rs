@@ -11,6 +11,7 @@ use serde_json::Value;
 use super::BuiltInCourse;
 use crate::course::{BUILT_IN_PREFIX, Course, LabEntry};
 use crate::drills;
+use crate::load::earlier;
 use crate::load::parts::with_merged_definitions;
 use crate::load::scalars::parse_lab;
 use crate::load::submissions::is_of_solutions;
@@ -89,6 +90,7 @@ fn hashes(built_in: &BuiltInCourse, name: &str) -> Hashes {
     }
     for (path, bytes) in hashed_files(built_in, name).0 {
         if let Some(mut content) = parse_yaml_file(&path, &bytes) {
+            earlier::restore_locked_header(&path, &mut content);
             remove_ungraded_fields(&mut content);
             take_texts(&mut content, &mut texts);
             grading.extend(content.to_string().bytes());
