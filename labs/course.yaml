@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schemas/course.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Course
 id: how-kubernetes-works-inside
 title: {en: How Kubernetes works inside, ko: 쿠버네티스 내부 들여다보기}

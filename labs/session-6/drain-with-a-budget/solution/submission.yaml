@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: drain-with-a-budget
 # kubectl drain cordons the node and evicts its pods by name, but the names differ from run to run. A step can delete the pods on a

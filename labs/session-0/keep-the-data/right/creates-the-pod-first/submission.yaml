@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: keep-the-data
 # Creates the last pod before its claim, with other names inside, and gives the size in other units.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: the-first-pod
 # Believes that deleting the pod stops the API server, as it would a web server. Mistakes the machine's address for the pod address

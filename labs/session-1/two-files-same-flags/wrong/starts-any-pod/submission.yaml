@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: two-files-same-flags
 # Starts a pod that cannot reach the file, and later sets a time that only begins like 24h.

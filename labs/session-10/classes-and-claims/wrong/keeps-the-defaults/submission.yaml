@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: classes-and-claims
 # Relies on ReadWriteOnce and on the policy Delete, and expects the class to expand the volume.

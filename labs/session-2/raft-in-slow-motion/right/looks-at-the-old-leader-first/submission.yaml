@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: raft-in-slow-motion
 # Releases the messages before etcd3 starts. Later starts the old leader alone to read its log, and stops it again.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: raft-in-slow-motion
 # Believes that OK means that every running member has applied the write, and that any of them can become the next leader.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: restore-a-snapshot
 # Runs a debug pod with the shop's label, and repeats the lost change of the price. Later recreates both objects, with the new number of replicas.

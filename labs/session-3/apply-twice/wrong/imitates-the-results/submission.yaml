@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: apply-twice
 # Scales down by hand and with kubectl replace, recreates web instead of handing it over, and releases the cart while its rollout is paused.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: single-sign-on
 # Indents the RBAC entry wrongly, and later misspells a flag. Both times, the API server does not come back.

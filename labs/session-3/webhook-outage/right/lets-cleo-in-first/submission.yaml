@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: webhook-outage
 # Excludes kube-system too, lets cleo in before the second outage, and removes the doorman with a single request for all pods.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: webhook-outage
 # Ignores webhook failures. The doorman comes back, but while he is away, guests get in without a stamp.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: black-friday
 # Believes that the shop's label is enough to make a pod belong to it. The ReplicaSet also selects its own label, so it creates

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: black-friday
 # Believes that the selector is enough, as for a ReplicaSet. The controller replaces the pod as outdated.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: black-friday
 # Believes that a restart makes the controller manager faster. The restart takes time, and the queue is as long as before.

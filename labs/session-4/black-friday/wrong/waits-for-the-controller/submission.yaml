@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: black-friday
 # Mistakes the 4 seconds per request for the time per shop, and swaps the controller's pod for its own when it is too late.

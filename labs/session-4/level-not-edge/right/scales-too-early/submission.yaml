@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: level-not-edge
 # Scales once before it stops the controller manager, takes that back, and later runs a pod of its own next to the caches.

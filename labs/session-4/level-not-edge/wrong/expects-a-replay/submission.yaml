@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: level-not-edge
 # Believes that the controllers replay each change: 4 pods for scaling to 7, 3 for scaling to 5, and 2 for the deleted ones.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: level-not-edge
 # Deletes the pods of web too late. Takes the old pods out of their Deployments, so that the update cannot delete them.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: quarantine
 # Keeps a pod of its own running, removes a test pod again, and cures the shop by isolating web-2 again.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: quarantine
 # Believes that the ReplicaSet deletes the pod that was added last, or the faulty one, and that nothing is left to do.

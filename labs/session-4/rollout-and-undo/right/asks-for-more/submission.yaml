@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: rollout-and-undo
 # Adds a replica and deletes the broken ReplicaSet after the undo, and raises the CPU request of api.

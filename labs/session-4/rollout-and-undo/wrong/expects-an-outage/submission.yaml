@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: rollout-and-undo
 # Believes that all old pods are stopped before the new ones run, so that the service is down, and that the undo starts four new

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: rollout-and-undo
 # Deletes the Deployment and recreates the old version. The service is down in the meantime, and the history is lost.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: scale-on-metrics
 # Raises the request of web, and adds pods through the minimum and by hand. The autoscaler of checkout still cannot follow the load.

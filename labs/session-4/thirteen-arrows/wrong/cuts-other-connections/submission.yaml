@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: thirteen-arrows
 # Leaves only one connection cut, puts the API server on the controller manager's side, and names mail's node in its template.

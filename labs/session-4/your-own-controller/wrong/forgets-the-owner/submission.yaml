@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: your-own-controller
 # Believes that the Deployment belongs to the Website because they have the same name.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: a-node-dies
 # Stops only the kubelet, edits the node's status, deletes the pod itself, and starts a queue that the original controller does not own.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: a-node-dies
 # Forces the deletion and declares the node Ready. Later powers it on just long enough for its kubelet to clean up.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: be-the-scheduler
 # Replaces the waiting jobs with pods that name their node, before the task that asks for their Bindings.

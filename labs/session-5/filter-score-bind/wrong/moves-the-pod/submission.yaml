@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: filter-score-bind
 # Expects web to leave worker1 on its own once video requests more. It stays, and video is Pending.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: filter-score-bind
 # Uses the numbers from kubectl top, according to which worker1 is full and worker2 is nearly empty.

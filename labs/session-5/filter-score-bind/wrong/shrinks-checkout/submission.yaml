@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: filter-score-bind
 # Makes checkout fit by understating its needs. The pods that the kubelet has rejected still have the original requests.

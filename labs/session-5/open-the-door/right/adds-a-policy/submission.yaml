@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: open-the-door
 # Uses one Ingress per route. Later recreates the Service and the Ingress, and allows the controller in a second policy.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: open-the-door
 # Serves the node port only on the pod's node, and lists the namespace and the label as two peers, of which either is enough.

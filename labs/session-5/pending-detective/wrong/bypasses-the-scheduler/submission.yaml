@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: pending-detective
 # Deletes an encoder to make room, binds a pod by hand, labels every node, and lets ledger only prefer its node.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: pending-detective
 # Recreates the pods without their requirements. All of them run, but backup and shop are on the wrong disks, and orders has no

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: pending-detective
 # Deletes a pod in the first task. Later requires a label that all nodes have, and only prefers the team's node.

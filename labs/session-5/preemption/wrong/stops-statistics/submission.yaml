@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: preemption
 # Lets a pod without a Deployment stand in for the test, and makes room by hand. statistics will not run when a node becomes free.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: service-plumbing
 # Cuts shop1 off with a policy, and makes the Service depend on a label that only the present stock pod has.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: service-plumbing
 # Blames the shop, because only its pod is not ready. A new pod is subject to the same stale rules.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: spread-the-replicas
 # Uses a node selector and more replicas. Replaces all checkout pods at once, and leaves zone c out of the count with a node affinity.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: the-pod-that-returns
 # Deletes the pod as part of a collection, and hides the manifest with a debug pod in another namespace.

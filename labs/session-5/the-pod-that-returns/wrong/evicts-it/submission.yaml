@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: the-pod-that-returns
 # Tries to evict the pod with a taint, and only looks at the files. A static pod tolerates every such taint.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: black-box-outage
 # Recreates the Service, labels the client instead of changing the policy, and names the causes with their namespaces.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: black-box-outage
 # Writes addresses into the clients' /etc/hosts instead of repairing CoreDNS and the way to invoices, and removes the probe.

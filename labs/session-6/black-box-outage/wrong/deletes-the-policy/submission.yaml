@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: black-box-outage
 # Takes the blog down for a moment. Opens invoices to every pod, and only blocks the DNS queries of guest.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: black-box-outage
 # Lists eleven components, sends the customer to another pod, and puts a pod of its own behind the Service invoices.

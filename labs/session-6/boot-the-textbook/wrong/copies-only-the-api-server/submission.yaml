@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: boot-the-textbook
 # Guesses the defects, and starts the API servers without their controller managers and schedulers.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: boot-the-textbook
 # Believes that 10.108.7.20 is outside 10.96.0.0/12, and accepts three API servers as proof without testing a failure.

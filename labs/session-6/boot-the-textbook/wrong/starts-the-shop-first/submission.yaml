@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: boot-the-textbook
 # Starts the shop before the power failure. Later keeps every pod running, but with schedulers that place nothing.

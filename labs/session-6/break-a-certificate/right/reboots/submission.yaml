@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: break-a-certificate
 # Scales the shop before the year. Reboots the machine instead of restarting a container, writes smoke as YAML with labels of its own,

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: break-a-certificate
 # Believes that kubectl's error is about its own certificate, and that the scheduler's error is about the server's certificate.

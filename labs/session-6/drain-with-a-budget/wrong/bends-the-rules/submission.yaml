@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: drain-with-a-budget
 # Points a budget at other pods, cordons worker1 again, deletes the shop's budget, and removes the budget pay for the duration of the drain.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: follow-the-audit-trail
 # Believes that the pod is gone because kubectl has removed it, and brings ledger back with another image.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: leader-election
 # Gets pods deleted by scaling down under a single leader. Later powers off a worker instead of removing the cause.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: secrets-at-rest
 # Compacts etcd early, adds the old provider before the restore, changes --data-dir instead of the volume, and recreates the Secrets instead of updating them.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: secrets-at-rest
 # Writes text that looks like an encrypted value or a snapshot, and creates bank by hand.

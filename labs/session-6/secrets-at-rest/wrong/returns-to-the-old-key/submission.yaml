@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: secrets-at-rest
 # Replaces the current key with the old provider. The error is gone, and so is the effect of the key change.

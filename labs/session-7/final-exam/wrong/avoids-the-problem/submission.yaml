@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: final-exam
 # Tries only the last two tasks: starts a second Deployment instead of repairing report, and empties the node by stopping the shop.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: final-exam
 # Reaches each goal, but grants `get`, allows the patch in all namespaces, lets ops only list, replaces the legacy pods, leaves STYLE

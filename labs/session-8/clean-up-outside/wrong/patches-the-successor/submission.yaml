@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: clean-up-outside
 # Removes its finalizer without a resourceVersion, so the patch can hit a new Database of the same name.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: elect-a-leader
 # Relies on the conflict alone. A leader that is paused before it reads the Ledger gets none.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: pack-the-nodes
 # Removes its old notes, but keys them by namespace and name, so a new pod can inherit one.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: pack-the-nodes
 # Takes NoResponse for a lost reply, so a pod whose request was lost waits forever.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: extend-the-api
 # Orders through the deprecated version, writes the rules in CEL, and creates the Ingress with a command.

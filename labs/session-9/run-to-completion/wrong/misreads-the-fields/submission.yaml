@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../schemas/submission.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: run-to-completion
 # Prints all invoices at once, counts attempts instead of retries, mistypes the schedule, and replaces running backups.
