@@ -122,7 +122,7 @@ writeFileSync(`${folder}/roster.csv`, `id\n${ids.join("\n")}\n`);
 const sessions = "[{id: a, title: A, labs: ['builtin:kill-the-leader']}]";
 writeFileSync(
   `${folder}/course.yaml`,
-  `{apiVersion: labkit.dev/v1alpha1, kind: Course, title: Load, sessions: ${sessions}}`,
+  `{apiVersion: labkit.dev/v1, kind: Course, title: Load, sessions: ${sessions}}`,
 );
 let server = await start();
 const staff = { token: server.wall.split("=")[1] ?? "", agent: new Agent() };

@@ -21,13 +21,12 @@ const ENTERED = "\x1b[?2004l";
 const TURNS_MAX = 20_000;
 
 const LAB = `
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: tiny}
 title: Tiny
 minutes: 5
 cluster: {etcd: {members: 3}, apiServer: {}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: only
     checks:
@@ -37,7 +36,7 @@ tasks:
 const files = {
   "tiny/lab.yaml": btoa(LAB),
   "tiny/README.md": btoa("# Tiny\n\n{{task only}}\n\nPut a key.\n"),
-  "tiny/start/submission.yaml": btoa("{apiVersion: labkit.dev/v1alpha1, kind: Submission, lab: tiny}"),
+  "tiny/start/submission.yaml": btoa("{apiVersion: labkit.dev/v1, kind: Submission, lab: tiny}"),
 };
 export const FILES = [JSON.stringify({ folder: "tiny", files })];
 export const START = { type: "start", lab: "tiny", language: "en", student: "1001", computer: "0123456789abcdef" };

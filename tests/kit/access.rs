@@ -104,9 +104,9 @@ fn delete_supports_selectors_and_propagation_policies() {
     let tasks = "
   - id: one
     checks:
-      - {id: maps, title: {en: M, ko: 맵}, points: 1, count: {of: {kind: ConfigMap, labelSelector: 'tier in (x, y)'}, is: 1}}
-      - {id: kept, title: {en: K, ko: 남}, points: 1, count: {of: {kind: ReplicaSet, labelSelector: app=kept}, is: 1}}
-      - {id: gone, title: {en: G, ko: 없}, points: 1, count: {of: {kind: ReplicaSet, labelSelector: app=gone}, is: 0}}";
+      - {id: maps, title: {en: M, ko: 맵}, points: 1, has: {of: {kind: ConfigMap, labelSelector: 'tier in (x, y)'}, count: 1}}
+      - {id: kept, title: {en: K, ko: 남}, points: 1, has: {of: {kind: ReplicaSet, labelSelector: app=kept}, count: 1}}
+      - {id: gone, title: {en: G, ko: 없}, points: 1, has: {of: {kind: ReplicaSet, labelSelector: app=gone}, count: 0}}";
     let report = grade_solution(CLUSTER, &setup, tasks, steps);
     let printed = printed(&report);
     let expected = [
@@ -139,7 +139,7 @@ fn a_killed_leader_writes_nothing() {
       - id: owner
         title: {en: O, ko: 주}
         points: 1
-        resource: {of: {kind: Pod, name: web, managedFields: true}, object: {metadata: {managedFields: [{manager: kubelet, operation: Update, subresource: status}]}}}";
+        has: {of: {kind: Pod, name: web, managedFields: true}, fields: {metadata: {managedFields: [{manager: kubelet, operation: Update, subresource: status}]}}}";
     let report = grade_solution(CLUSTER, " []", tasks, &steps);
     let met: Vec<&str> = report.faults.iter().map(|fault| fault.target.split('/').next().unwrap()).collect();
     assert_eq!(met, ["controllerManager", "scheduler"], "{:?}", report.faults);
@@ -163,7 +163,7 @@ fn the_leader_is_the_current_holder_of_the_lease() {
   - stop: apiServer/leader";
     let tasks = "
   - id: one
-    checks: [{id: one, title: {en: O, ko: 하}, points: 1, count: {of: {kind: Node}, is: 1}}]";
+    checks: [{id: one, title: {en: O, ko: 하}, points: 1, has: {of: {kind: Node}, count: 1}}]";
     let report = grade_solution(CLUSTER, " []", tasks, steps);
     let printed = printed(&report);
     assert_eq!((printed[0], printed[4]), ("stopped scheduler/0", "stopped scheduler/1"));

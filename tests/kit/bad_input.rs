@@ -71,7 +71,7 @@ fn each_bad_file_gives_the_expected_report() {
 fn problems_of_a_course_and_its_labs_are_reported_together() {
     let mut files = good();
     files.0.insert("good/lab.yaml".into(), b"kind: Lab\nminuets: 5\n".to_vec());
-    let course = "apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: {en: Course, ko: 강의}\nsessions:\n\
+    let course = "apiVersion: labkit.dev/v1\nkind: Course\ntitle: {en: Course, ko: 강의}\nsessions:\n\
         \x20 - {id: session-1, title: {en: One, ko: 하나}, labs: [good, gone]}\n\
         \x20 - {id: session-1, title: {en: Two, ko: 둘}, labs: [good]}\n";
     files.0.insert("course.yaml".into(), course.into());
@@ -242,7 +242,7 @@ fn a_lab_without_a_solution_is_a_copy_for_students() {
 #[test]
 fn a_script_cannot_be_combined_with_steps_or_used_by_the_course() {
     let lab = load_lab(&good(), "good").unwrap();
-    let head = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: good\n";
+    let head = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: good\n";
     let read = |text: &str| {
         let files =
             MemoryFiles([("submission.yaml".to_owned(), format!("{head}{text}").into_bytes())].into());
@@ -295,7 +295,7 @@ fn truncated_files_never_cause_a_panic() {
 fn templates_and_expectations_of_students_are_ignored() {
     let lab = load_lab(&good(), "good").unwrap();
     let mut files = MemoryFiles::default();
-    let text = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: good\nsteps: [{wait: 5s}]\n\
+    let text = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: good\nsteps: [{wait: 5s}]\n\
                 answers: {leader: \"${etcd.leader.name}\"}\nexpect: {fails: [one/kept]}\n";
     files.0.insert("submission.yaml".into(), text.into());
     let submission = load_submission(&files, "", &lab.lab).unwrap();

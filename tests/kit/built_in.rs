@@ -17,7 +17,7 @@ fn built_in() -> BuiltInCourse {
 /// A course with one session. `fields` are its labs and further fields.
 fn course_file(fields: &str) -> MemoryFiles {
     let text = format!(
-        "apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: Mine\nsessions: [{{id: one, title: One, labs: {fields}}}]\n"
+        "apiVersion: labkit.dev/v1\nkind: Course\ntitle: Mine\nsessions: [{{id: one, title: One, labs: {fields}}}]\n"
     );
     MemoryFiles([("course.yaml".to_owned(), text.into_bytes())].into())
 }

@@ -80,21 +80,18 @@ fn a_change_has_a_way_and_a_situation() {
             ("changed: {key: early, to: {value: '1'}, while: {fault: pause, on: scheduler}}", None),
             ("changed: {key: late, while: {down: scheduler}}", Some(late)),
             ("requests: {verb: create, client: KUBECTL, while: {down: scheduler}, is: 1}", None),
-            ("sometime: task, resource: {of: {kind: ConfigMap, name: brief}}", None),
+            ("sometime: task, has: {of: {kind: ConfigMap, name: brief}}", None),
             (
-                "sometime: task, while: {down: scheduler}, resource: {of: {kind: ConfigMap, name: lasting}}",
+                "sometime: task, while: {down: scheduler}, has: {of: {kind: ConfigMap, name: lasting}}",
                 Some(
                     "The last result while scheduler was down: configmap/lasting: nothing (wanted this object)",
                 ),
             ),
             (
-                "sometime: task, while: {down: apiServer}, resource: {of: {kind: ConfigMap, name: lasting}}",
+                "sometime: task, while: {down: apiServer}, has: {of: {kind: ConfigMap, name: lasting}}",
                 Some("apiServer has not been down in this task"),
             ),
-            (
-                "throughout: task, while: {down: scheduler}, resource: {of: {kind: ConfigMap, name: lasting}, absent: true}",
-                None,
-            ),
+            ("throughout: task, while: {down: scheduler}, gone: {kind: ConfigMap, name: lasting}", None),
         ],
     );
 }
@@ -130,7 +127,10 @@ fn a_restart_is_neither_a_change_nor_an_outage() {
     let checks = |rule, outage| {
         [
             ("unchanged: {}", rule),
-            ("throughout: task, available: {of: {kind: Deployment, name: web}}", outage),
+            (
+                "throughout: task, pods: {of: {kind: Deployment, name: web}, are: Ready, count: {atLeast: 1}}",
+                outage,
+            ),
         ]
     };
     check(NODES, WEB, &["kubectl: rollout restart deployment web", "wait: 30s"], &checks(None, None));

@@ -15,7 +15,7 @@ fn play(drill: &Drill<'_>, script: &str) -> Report {
     let read = |file: &str| std::fs::read_to_string(folder.join(file)).unwrap();
     let (name, mut files) = (drill.name(), drill.files());
     let steps = read(&format!("{script}.yaml"));
-    let submission = format!("apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: {name}\n{steps}");
+    let submission = format!("apiVersion: labkit.dev/v1\nkind: Submission\nlab: {name}\n{steps}");
     files.0.insert(format!("{name}/solution/submission.yaml"), submission.into_bytes());
     for file in ["healthy/others.yaml", "healthy/workloads.yaml"] {
         files.0.insert(format!("{name}/solution/{file}"), read(file).into_bytes());

@@ -20,7 +20,7 @@ const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 const JOBS: &str = "/apis/batch/v1/namespaces/default/jobs";
 const HUNG_JOB: &str = "[{kubectl: \"create cronjob sales --image=busybox '--schedule=* * * * *' -- sleep 86400\"}, \
     {wait: 61s}, {patch: {kind: CronJob, name: sales, patch: {spec: {suspend: true}}}}]";
-const NO_JOB: &str = "count: {of: {kind: Job}, is: 0}";
+const NO_JOB: &str = "has: {of: {kind: Job}, count: 0}";
 
 /// Starts or resumes a lab on a computer with this date.
 fn on_date<T>(
@@ -96,7 +96,7 @@ fn jobs_keep_their_names_after_checks_that_take_longer_in_grading() {
     let task = |id: &str| {
         let setup = HUNG_JOB.replace("sales", id);
         let check = format!("{{id: c, title: {{en: C}}, points: 1, always: 2m, {NO_JOB}}}");
-        let ready = "{id: r, title: {en: R}, points: 0, count: {of: {kind: Event, fieldSelector: reason=NodeNotReady}, is: 0}}";
+        let ready = "{id: r, title: {en: R}, points: 0, has: {of: {kind: Event, fieldSelector: reason=NodeNotReady}, count: 0}}";
         format!("\n  - id: {id}\n    setup: {setup}\n    checks: [{check}, {ready}]")
     };
     let lab = lab_from_yaml(CLUSTER, " []", &["one", "two"].map(task).concat(), " []");
@@ -115,8 +115,8 @@ fn jobs_keep_their_names_after_checks_that_take_longer_in_grading() {
 #[test]
 fn a_json_patch_an_eviction_and_a_nested_transaction_meet_their_versions() {
     let checks = [
-        "resource: {of: {kind: ConfigMap, name: a}, object: {data: {b: c}}}",
-        "count: {of: {kind: Pod}, is: 0}",
+        "has: {of: {kind: ConfigMap, name: a}, fields: {data: {b: c}}}",
+        "has: {of: {kind: Pod}, count: 0}",
         "etcd: {keys: [{key: won, value: x}, {prefix: lost, count: 0}]}",
         "requests: {verb: get, resource: configmaps, is: 0}",
     ];
@@ -179,7 +179,7 @@ fn a_read_of_a_past_version_keeps_its_distance() {
 #[test]
 fn a_write_that_is_committed_after_its_client_has_given_up_is_replayed() {
     let checks = [
-        "resource: {of: {kind: ConfigMap, name: a}, object: {data: {k: v}}}",
+        "has: {of: {kind: ConfigMap, name: a}, fields: {data: {k: v}}}",
         "etcd: {keys: [{key: b, value: x}]}",
     ];
     check(&lab(API_SERVER, "[]", &checks), async |session| {
@@ -258,11 +258,8 @@ fn the_answers_of_an_outside_webhook_are_replayed_in_order() {
         "metadata": {"name": "hook"}, "webhooks": [webhook],
     });
     let setup = json!([{"create": {"manifest": configuration}}, {"wait": "1s"}]).to_string();
-    let lab = lab(
-        API_SERVER,
-        &setup,
-        &["resource: {of: {kind: ConfigMap, name: a}, object: {data: {try: second}}}"],
-    );
+    let lab =
+        lab(API_SERVER, &setup, &["has: {of: {kind: ConfigMap, name: a}, fields: {data: {try: second}}}"]);
     // Virtual time has no sockets, so both calls fail.
     let mut saved = json!(in_session(&lab, Pace::Virtual, 1, async |session| {
         for attempt in ["first", "second"] {

@@ -233,10 +233,9 @@ fn a_huge_value_is_shown_by_its_ends() {
         object("ConfigMap", "menu", &value),
         &[
             "has: {of: cm/menu, fields: {data: {tea: green}}}",
-            "resource: {of: cm/menu, object: {data: {tea: green}}}",
             "cel: {cel: \"menu.data.tea == 'green'\", objects: {menu: cm/menu}}",
         ],
-        &[&format!(r#"{found} (wanted "green")"#), &format!(r#"{found} (wanted "green")"#), &found],
+        &[&format!(r#"{found} (wanted "green")"#), &found],
     );
 }
 

@@ -65,7 +65,7 @@ async fn create(
 
 #[test]
 fn a_write_is_repeated_with_the_whole_identity() {
-    let lab = lab(&["count: {of: {kind: ConfigMap, labelSelector: made}, is: 5}"]);
+    let lab = lab(&["has: {of: {kind: ConfigMap, labelSelector: made}, count: 5}"]);
     let submission = check(&lab, async |session| {
         let tokens = "/api/v1/namespaces/default/serviceaccounts/robot/token";
         let (_, issued) =
@@ -124,8 +124,10 @@ fn reads_and_streams_are_repeated_as_the_user_of_their_token() {
 
 #[test]
 fn a_refused_impersonation_is_refused_again() {
-    let checks =
-        ["requests: {verb: create, code: 403}", "count: {of: {kind: ConfigMap, labelSelector: made}, is: 0}"];
+    let checks = [
+        "requests: {verb: create, code: 403}",
+        "has: {of: {kind: ConfigMap, labelSelector: made}, count: 0}",
+    ];
     check(&lab(&checks), async |session| {
         let headers = [("impersonate-user", "bob"), ("impersonate-group", "dev")];
         assert_eq!(create(session, "a", Some(UserInfo::new("eve", &[])), &headers).await, 403);

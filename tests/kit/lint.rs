@@ -177,8 +177,8 @@ fn checks_that_a_shortcut_passes_are_found() {
     let tasks = "
   - id: one
     checks:
-      - {id: named, title: {en: N}, points: 1, resource: {of: {kind: ConfigMap, name: a}}}
-      - {id: filled, title: {en: F}, points: 1, resource: {of: {kind: ConfigMap, name: a}, object: {data: {k: v}}}}
+      - {id: named, title: {en: N}, points: 1, has: {of: {kind: ConfigMap, name: a}}}
+      - {id: filled, title: {en: F}, points: 1, has: {of: {kind: ConfigMap, name: a}, fields: {data: {k: v}}}}
       - {id: ready, title: {en: R}, points: 1, condition: {of: {kind: Node, name: old}, type: Ready}}
       - {id: sent, title: {en: S}, points: 1, cel: \"requests.exists(r, r.verb == 'create' && r.requestURI.contains('default/configmaps'))\"}";
     let steps = "
@@ -209,16 +209,6 @@ fn a_deletion_that_the_task_does_not_declare_gets_a_warning() {
     assert!(lint_lab(&lab, 1).warnings[0].en.contains("deletes configmap/old"));
     lab.lab.tasks[0].deletes = serde_yaml::from_str("[configmap/old]").unwrap();
     assert_eq!(lint_lab(&lab, 1).warnings, []);
-}
-
-#[test]
-fn the_names_of_retired_mutants_and_probes_are_no_problem() {
-    let mut lab = put();
-    let mutants = ["deployment/web.image", "value.fast", "labels.one"].map(str::to_owned).to_vec();
-    lab.solution.equivalent = vec![Equivalent { mutants, because: "Any will do.".into() }];
-    let result = lint_lab(&lab, 1);
-    assert_eq!(result.problems, []);
-    assert!(result.warnings[0].en.ends_with("deployment/web.image, value.fast, labels.one"));
 }
 
 #[test]

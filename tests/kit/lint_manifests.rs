@@ -192,7 +192,7 @@ fn a_bare_pod_must_not_repair_a_service() {
 fn rules_that_cannot_fail_are_named() {
     let checks = "{id: typo, title: Kept, points: 0, unchanged: {of: [configmap/prise]}}, \
                   {id: kept, title: Kept, points: 0, unchanged: {of: [configmap/prices]}}, \
-                  {id: few, title: Few, points: 0, count: {of: secrets -n defualt, atMost: 1}}, \
+                  {id: few, title: Few, points: 0, has: {of: secrets -n defualt, count: {atMost: 1}}}, \
                   {id: true-anyway, title: Up, points: 0, up: etcd}, \
                   {id: idle, title: Idle, points: 0, unchanged: {of: [configmap/prices]}}, \
                   {id: twice, title: Twice, points: 1, all: [{has: configmap/menu}, {has: configmap/menu}]}, \

@@ -9,6 +9,7 @@ mod copies;
 mod course;
 mod deeds;
 mod drills;
+mod earlier_formats;
 mod exact_replay;
 mod files_and_scripts;
 mod findings;
@@ -101,11 +102,10 @@ fn labs() -> Vec<LabFolder> {
 
 /// Creates a lab from its cluster, setup, tasks and solution, all in YAML.
 fn lab_from_yaml(cluster: &str, setup: &str, tasks: &str, steps: &str) -> LabFolder {
-    let head = "apiVersion: labkit.dev/v1alpha1\n";
-    let verbs = "apply, create, replace, patch, delete, scale, kubectl, etcdctl, node, fault, heal, stop, start, wait, fastForward, raft, program, answer";
+    let head = "apiVersion: labkit.dev/v1\n";
     let lab = format!(
         "{head}kind: Lab\nmetadata: {{name: made}}\ntitle: {{en: Made, ko: 만든 실습}}\nminutes: 1\n\
-         cluster: {cluster}\nsubmission: {{allow: [{verbs}]}}\nsetup:{setup}\ntasks:{tasks}\n"
+         cluster: {cluster}\nsetup:{setup}\ntasks:{tasks}\n"
     );
     let submission = |steps: &str| format!("{head}kind: Submission\nlab: made\nsteps:{steps}\n");
     let prose: String = lab

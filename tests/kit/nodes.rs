@@ -21,7 +21,9 @@ const WRITE: &str = "mkdir -p /etc/kubernetes/manifests && cat > /etc/kubernetes
 /// A lab in which the student creates a static pod and then removes it.
 fn lab() -> LabFolder {
     let check = |count: &str| {
-        format!("[{{id: pods, title: {{en: p, ko: p}}, points: 1, count: {{of: {{kind: Pod}}, {count}}}}}]")
+        format!(
+            "[{{id: pods, title: {{en: p, ko: p}}, points: 1, has: {{of: {{kind: Pod}}, count: {{{count}}}}}}}]"
+        )
     };
     let tasks = format!(
         "\n  - id: one\n    checks: {}\n  - id: two\n    checks: {}",
@@ -168,7 +170,8 @@ fn edited_lines_and_files_are_exported_and_repeated() {
 fn a_recorded_editor_without_an_edit_does_not_block_the_terminal() {
     let typed = |text: &str| json!({"node": {"name": "worker1", "terminal": 1, "stdin": text}});
     let steps = [typed("vi a\n"), typed("echo $?\n"), typed("vi a\necho b > a\n"), typed("cat a\n")];
-    let submission = json!({"apiVersion": "labkit.dev/v1alpha1", "kind": "Submission", "lab": lab().name(), "steps": steps});
+    let submission =
+        json!({"apiVersion": "labkit.dev/v1", "kind": "Submission", "lab": lab().name(), "steps": steps});
     let report = grade(&lab(), &serde_json::from_value(submission).unwrap(), &GradeOptions::default());
     let outputs: Vec<&str> = report.steps.iter().map(|step| step.output.as_str()).collect();
     assert!(outputs[1].ends_with('1') && outputs[3].ends_with('b'), "{outputs:?}");

@@ -239,20 +239,3 @@ fn the_lock_adds_to_the_hashes_in_the_definition() {
     assert_eq!(lab.submission.continues, ["5", "7", &u64::MAX.to_string()]);
     assert_eq!(lab.tasks[0].checks[0].waived_for, ["abc", "1e10"]);
 }
-
-#[test]
-fn replaced_verbs_load_in_both_versions() {
-    for version in ["v1", "v1alpha1"] {
-        let lab = WHOLE.replace("labkit.dev/v1", &format!("labkit.dev/{version}"));
-        for check in [
-            "resource: {of: deployment/web, object: {spec: {replicas: 2}}}",
-            "count: {of: pods, is: 2}",
-            "available: {of: deployment/web, atLeast: 2}",
-        ] {
-            load(&files(&[
-                ("lab.yaml", &lab.replace("runs: deployment/web", check)),
-                ("README.md", INSTRUCTIONS),
-            ]));
-        }
-    }
-}

@@ -119,7 +119,7 @@ fn only_the_absences_in_released_work_are_limited() {
 fn a_task_that_ends_during_a_jump_of_days_is_graded_at_that_moment() {
     let setup = r#" [{kubectl: "create cronjob noon --image=busybox '--schedule=0 12 * * *'"}]"#;
     // The Event has expired by the end of the jump.
-    let has_run = "count: {of: {kind: Event, fieldSelector: 'reason=SuccessfulCreate,involvedObject.kind=CronJob'}, is: 1}";
+    let has_run = "has: {of: {kind: Event, fieldSelector: 'reason=SuccessfulCreate,involvedObject.kind=CronJob'}, count: 1}";
     let cluster = "{etcd: {members: 1}, apiServer: {}, controllerManager: {}}";
     let lab = lab_from_yaml(cluster, setup, &task(&[has_run]), " []");
     let submission = in_session(&lab, Pace::Virtual, 1, async |session| {

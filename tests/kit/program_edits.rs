@@ -6,14 +6,13 @@ use labkit_notation::diagnostic::render_plain;
 use labkit_text::Language;
 
 const LAB: &str = "\
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: edited}
 title: {en: Edited}
 minutes: 5
 objectives: [{en: None.}]
 cluster: {etcd: {members: 1}, apiServer: {}, programs: {main: {role: process}}}
-submission: {allow: [program]}
 tasks: [{id: one, title: {en: One}, checks: [{id: holds, title: {en: Holds}, points: 1, cel: {cel: 'true'}}]}]
 ";
 
@@ -29,7 +28,7 @@ const EDITED: &str = "
 
 fn submission(program: &str) -> String {
     format!(
-        "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: edited\nexpect: {{fails: [one/holds]}}\n\
+        "apiVersion: labkit.dev/v1\nkind: Submission\nlab: edited\nexpect: {{fails: [one/holds]}}\n\
          steps:\n  - program: {program}\n"
     )
 }

@@ -157,7 +157,8 @@ fn a_plugin_steers_the_scheduler_and_a_webhook_changes_pods() {
   - wait: 5s
   - stop: program/stamp
   - kubectl: run late --image=nginx"#;
-    let placed = "resource: {of: {kind: Pod, name: web}, object: {metadata: {labels: {a: b}}, spec: {nodeName: worker2}}}";
+    let placed =
+        "has: {of: {kind: Pod, name: web}, fields: {metadata: {labels: {a: b}}, spec: {nodeName: worker2}}}";
     let report = grade_solution(&cluster, " []", &task(&[placed]), steps);
     let output = printed(&report).join("\n");
     for part in
@@ -175,7 +176,7 @@ fn lab_with(trial: &str) -> LabFolder {
     let check = format!(
         "trial: {{program: keys, does: We created a., {trial}, steps: [{{kubectl: create configmap a}}], \
          setup: [{{kubectl: 'create clusterrolebinding keys --clusterrole=cluster-admin --serviceaccount=default:keys'}}], \
-         checks: [{{id: one, title: One Secret, count: {{of: {{kind: Secret}}, is: 1}}}}]}}"
+         checks: [{{id: one, title: One Secret, has: {{of: {{kind: Secret}}, count: 1}}}}]}}"
     );
     lab_from_yaml(cluster, " []", &task(&[&check]), " []")
 }
@@ -322,7 +323,7 @@ fn faults_of_the_api_also_hit_built_in_components() {
   - kubectl: get pods -o name
   - wait: 30s
   - fault: {id: c, api: {target: etcd1, effect: crash}}";
-    let report = grade_solution(&cluster, " []", &task(&["count: {of: {kind: Pod}, is: 2}"]), steps);
+    let report = grade_solution(&cluster, " []", &task(&["has: {of: {kind: Pod}, count: 2}"]), steps);
     let output = printed(&report);
     assert!(output[4].contains("replicaset.apps/web") && !output[4].contains("pod/"), "{output:?}");
     assert!(output[9].contains("pod/web") && !output[9].contains("pod/db"), "{output:?}");

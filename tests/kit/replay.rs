@@ -302,8 +302,8 @@ fn checks_see_events_that_have_expired() {
     let checks = [
         "etcd: {keys: [{prefix: /registry/events/, count: 0}]}",
         "event: {reason: Tested, messageContains: hello}",
-        "resource: {of: {kind: Event, name: a}, object: {reason: Tested}}",
-        "count: {of: {kind: Event, fieldSelector: involvedObject.name=b}, is: 1}",
+        "has: {of: {kind: Event, name: a}, fields: {reason: Tested}}",
+        "has: {of: {kind: Event, fieldSelector: involvedObject.name=b}, count: 1}",
         "cel: {cel: \"all.map(e, e.note) == ['hello', 'hello']\", objects: {all: {kind: Event, apiVersion: events.k8s.io/v1}}}",
     ];
     let work = async |session: &Session| {
@@ -342,7 +342,7 @@ fn checks_see_messages_that_the_trace_has_dropped() {
 
 #[test]
 fn large_and_deep_objects_are_submitted() {
-    let checks = ["count: {of: {kind: ConfigMap, labelSelector: large}, is: 2}"];
+    let checks = ["has: {of: {kind: ConfigMap, labelSelector: large}, count: 2}"];
     check(&lab(API_SERVER, "[]", &checks), async |session| {
         let deep = (0..60).fold(json!(1), |inner, _| json!({"a": inner}));
         for name in ["a", "b"] {
@@ -401,7 +401,7 @@ fn work_from_releases_whose_pods_stopped_at_once_is_replayed_with_their_timing()
         json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web"}, "spec": spec})
     };
     let setup = json!([{"create": {"manifest": pod("ngnix")}}, {"wait": "10s"}]);
-    let is_new = "resource: {of: {kind: Pod, name: web}, object: {spec: {containers: [{image: nginx}]}}}";
+    let is_new = "has: {of: {kind: Pod, name: web}, fields: {spec: {containers: [{image: nginx}]}}}";
     let lab = lab("{etcd: {members: 1}, apiServer: {}, nodes: {count: 1}}", &setup.to_string(), &[is_new]);
     let mut submission = check(&lab, async |session| {
         session.cluster().world().reproduce(labkit_sim::Edition::FIRST, Default::default());

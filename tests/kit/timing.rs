@@ -67,7 +67,7 @@ fn throughout_detects_violations_while_the_steps_run() {
 fn lease_renewals_rarely_wake_a_check_and_a_write_does_at_once() {
     let cluster =
         "{etcd: {members: 3}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}}";
-    let tasks = crate::task(&["throughout: task, resource: {of: {kind: ConfigMap, name: a}, absent: true}"]);
+    let tasks = crate::task(&["throughout: task, gone: {kind: ConfigMap, name: a}"]);
     let steps = " [{wait: 205s}, {kubectl: create configmap a}, {wait: 10ms}, {kubectl: delete configmap a}]";
     let lab = crate::lab_from_yaml(cluster, " []", &tasks, steps);
     let recording = Grading::of(&lab, &lab.solution, &GradeOptions::default()).run(Keep::History);

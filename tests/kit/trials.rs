@@ -11,7 +11,7 @@ const NODES: &str =
     "{etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 2}}";
 
 const COMES_BACK: &str = "trial: {does: We deleted the pods., steps: [{delete: {kind: Pod, labelSelector: app=web}}, {wait: 5s}], \
-    checks: [{id: back, title: A pod is back, eventually: 30s, count: {of: {kind: Pod, labelSelector: app=web}, atLeast: 1}}]}";
+    checks: [{id: back, title: A pod is back, eventually: 30s, has: {of: {kind: Pod, labelSelector: app=web}, count: {atLeast: 1}}}]}";
 
 fn actual(report: &Report) -> Vec<(u32, String)> {
     report.checks().map(|(_, check)| (check.points, check.summary().en)).collect()
@@ -47,11 +47,11 @@ fn a_copy_has_the_flags_files_and_pods_of_the_original() {
     let checks = [
         trial(
             "steps: [{kubectl: 'run new --image=nginx:1.27'}],",
-            "resource: {of: {kind: Pod, name: new}, object: {spec: {containers: [{imagePullPolicy: Always}]}}}",
+            "has: {of: {kind: Pod, name: new}, fields: {spec: {containers: [{imagePullPolicy: Always}]}}}",
         ),
         trial(
             "",
-            "resource: {of: {kind: Pod, name: once}, object: {status: {phase: Running, containerStatuses: [{restartCount: 0}]}}}",
+            "has: {of: {kind: Pod, name: once}, fields: {status: {phase: Running, containerStatuses: [{restartCount: 0}]}}}",
         ),
         trial("on: fresh, files: [{node: master, path: /opt/note}],", note),
         trial("on: fresh, files: [{node: master, path: /opt/none}],", note),

@@ -31,11 +31,11 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
     let lab = lab("
       - {id: a, title: {en: A}, points: 1, cel: {cel: \"m.data.code == '${code}'\", objects: {m: {kind: ConfigMap, name: m}}}}
       - {id: b, title: {en: B}, points: 1, cel: {cel: \"m.data.${color} == ''\", objects: {m: {kind: ConfigMap, name: m}}}}
-      - {id: c, title: {en: C}, points: 1, resource: {of: {kind: ConfigMap, name: m}, object: {data: {code: 'x${code}'}}}}
-      - {id: d, title: {en: D}, points: 1, resource: {of: {kind: ConfigMap, name: 'm-${code}'}}}
+      - {id: c, title: {en: C}, points: 1, has: {of: {kind: ConfigMap, name: m}, fields: {data: {code: 'x${code}'}}}}
+      - {id: d, title: {en: D}, points: 1, has: {of: {kind: ConfigMap, name: 'm-${code}'}}}
       - {id: e, title: {en: E}, points: 1, after: [a], etcd: {keys: [{key: a, value: '${color}'}]}}
-      - {id: f, title: {en: F}, points: 1, resource: {of: {kind: ConfigMap, name: '${color}'}, absent: true}}
-      - {id: stated, title: {en: 'Create ${color}'}, points: 1, resource: {of: {kind: ConfigMap, name: '${color}'}}}");
+      - {id: f, title: {en: F}, points: 1, gone: {kind: ConfigMap, name: '${color}'}}
+      - {id: stated, title: {en: 'Create ${color}'}, points: 1, has: {of: {kind: ConfigMap, name: '${color}'}}}");
     let (code, color) = variants(&lab);
     let work = submission(json!([create("ConfigMap", "m", json!({"code": "7"}))]));
     let mut checks =
@@ -64,13 +64,16 @@ fn checks_mask_the_values_that_they_read_but_not_their_own_words() {
     let checks = [
         ("etcd: {keys: [{key: '${v}'}]}", "key ***: nothing (wanted any value)"),
         ("etcd: {keys: [{key: '/v/${v}', value: x}]}", r#"key /v/***: "***" (wanted "x")"#),
-        ("count: {of: {kind: Pod, labelSelector: 'app=${v}'}, is: 1}", "pods -l app=***: 0 (wanted 1)"),
+        (
+            "has: {of: {kind: Pod, labelSelector: 'app=${v}'}, count: 1}",
+            "pods -l app=***: nothing (wanted at least 1)",
+        ),
         (
             "condition: {of: {kind: ConfigMap, name: '${v}'}, type: Ready}",
             "configmap/***: condition Ready: nothing (wanted True)",
         ),
         (
-            "resource: {of: {kind: ConfigMap, name: '${v}'}, object: {data: {a: x}}}",
+            "has: {of: {kind: ConfigMap, name: '${v}'}, fields: {data: {a: x}}}",
             r#"configmap/***: .data.***: "***" (wanted "x")"#,
         ),
         ("logs: {of: {pod: '${v}'}, output: {contains: x}}", "pod/***: nothing (wanted this object)"),
@@ -142,7 +145,7 @@ fn a_value_that_is_computed_from_a_variant_is_reported() {
 #[test]
 fn a_recording_refers_to_a_variant_with_a_unit_and_omits_needless_waits() {
     let lab = lab("
-      - {id: size, title: S, points: 1, resource: {of: {kind: ConfigMap, name: m}, object: {data: {size: '${code}Mi'}}}}");
+      - {id: size, title: S, points: 1, has: {of: {kind: ConfigMap, name: m}, fields: {data: {size: '${code}Mi'}}}}");
     let map = create("ConfigMap", "m", json!({"size": variants(&lab).0 + "Mi"}));
     let recorded = record(&lab, &submission(json!([map, {"fastForward": "62ms"}])), 1);
     assert_eq!((recorded.differs_on_seed, recorded.submission.steps.len()), (None, 1));
@@ -151,7 +154,7 @@ fn a_recording_refers_to_a_variant_with_a_unit_and_omits_needless_waits() {
 #[test]
 fn a_page_for_all_students_has_placeholders() {
     let mut lab = lab("
-      - {id: a, title: 'Create ${color}', points: 1, count: {of: {kind: ConfigMap}, is: '${code}'}}");
+      - {id: a, title: 'Create ${color}', points: 1, has: {of: {kind: ConfigMap}, count: '${code}'}}");
     lab.readme.values_mut().for_each(|page| *page = "${code} ${HOME}".to_owned());
     let page = lab.with_placeholders();
     assert_eq!(page.lab.tasks[0].checks[0].title.en, "Create COLOR");

@@ -37,11 +37,11 @@ fn steps_have_the_same_effect_and_output_as_kubectl() {
         title: {en: R, ko: 준}
         points: 1
         eventually: 60s
-        resource: {of: {kind: Deployment, name: web}, object: {spec: {replicas: 1}, metadata: {labels: {app: web, tier: null}}, status: {conditions: [{type: Available, status: 'True'}]}}}
-      - {id: map, title: {en: M, ko: 맵}, points: 1, resource: {of: {kind: ConfigMap, name: a}, object: {data: {k: w, m: x}}}}
-      - {id: gone, title: {en: G, ko: 없}, points: 1, resource: {of: {kind: ConfigMap, name: gone, namespace: shop}, absent: true}}
-      - {id: pods, title: {en: P, ko: 파}, points: 1, count: {of: {kind: Pod, labelSelector: app=web}, is: 1}}
-      - {id: nodes, title: {en: N, ko: 노}, points: 1, count: {of: {kind: Node}, atLeast: 2, atMost: 2}}
+        has: {of: {kind: Deployment, name: web}, fields: {spec: {replicas: 1}, metadata: {labels: {app: web, tier: null}}, status: {conditions: [{type: Available, status: 'True'}]}}}
+      - {id: map, title: {en: M, ko: 맵}, points: 1, has: {of: {kind: ConfigMap, name: a}, fields: {data: {k: w, m: x}}}}
+      - {id: gone, title: {en: G, ko: 없}, points: 1, gone: {kind: ConfigMap, name: gone, namespace: shop}}
+      - {id: pods, title: {en: P, ko: 파}, points: 1, has: {of: {kind: Pod, labelSelector: app=web}, count: 1}}
+      - {id: nodes, title: {en: N, ko: 노}, points: 1, has: {of: {kind: Node}, count: {atLeast: 2, atMost: 2}}}
       - id: event
         title: {en: E, ko: 이}
         points: 1
@@ -91,19 +91,17 @@ fn a_failed_check_reports_all_differences_and_the_last_error() {
       - id: differs
         title: {en: D, ko: 다}
         points: 4
-        partial: true
-        resource: {of: {kind: Node, name: worker1}, object: {metadata: {name: worker1, labels: {a: b}}, spec: {unschedulable: true}}}
-      - {id: missing, title: {en: M, ko: 없}, points: 1, resource: {of: {kind: Pod, name: nobody}}}
+        has: {of: {kind: Node, name: worker1}, fields: {metadata: {name: worker1, labels: {a: b}}, spec: {unschedulable: true}}}
+      - {id: missing, title: {en: M, ko: 없}, points: 1, has: {of: {kind: Pod, name: nobody}}}
   - id: two
     checks:
-      - {id: down, title: {en: D, ko: 다}, points: 1, count: {of: {kind: Node}, is: 2}}";
+      - {id: down, title: {en: D, ko: 다}, points: 1, has: {of: {kind: Node}, count: 2}}";
     let report = grade_solution(CLUSTER, " []", tasks, "\n  - {task: two, stop: apiServer/0}");
     let checks: Vec<_> = report.checks().map(|(_, check)| check).collect();
     assert_eq!(
         checks[0].summary().en,
         r#"node/worker1: .metadata.labels.a: nothing (wanted "b"), .spec.unschedulable: nothing (wanted true)"#
     );
-    assert_eq!(checks[0].points, 1, "one of three holds");
     assert_eq!(checks[1].summary().en, "pod/nobody: nothing (wanted this object)");
     assert!(checks[2].error.as_ref().unwrap().contains("is not running"), "{:?}", checks[2]);
 }
@@ -212,9 +210,9 @@ fn steps_and_checks_support_custom_resources() {
     let tasks = "
   - id: one
     checks:
-      - {id: a, title: {en: A, ko: 에이}, points: 1, resource: {of: {kind: Gadget, name: a}, object: {spec: {size: 3, tags: [y]}, metadata: {labels: {l: m}}}}}
-      - {id: b, title: {en: B, ko: 비}, points: 1, resource: {of: {kind: Gadget, apiVersion: example.com/v1, name: b}, absent: true}}
-      - {id: n, title: {en: N, ko: 수}, points: 1, count: {of: {kind: Gadget, labelSelector: l=m}, is: 1}}";
+      - {id: a, title: {en: A, ko: 에이}, points: 1, has: {of: {kind: Gadget, name: a}, fields: {spec: {size: 3, tags: [y]}, metadata: {labels: {l: m}}}}}
+      - {id: b, title: {en: B, ko: 비}, points: 1, gone: {kind: Gadget, apiVersion: example.com/v1, name: b}}
+      - {id: n, title: {en: N, ko: 수}, points: 1, has: {of: {kind: Gadget, labelSelector: l=m}, count: 1}}";
     let report = grade_solution("{etcd: {members: 1}, apiServer: {}}", &setup, tasks, &steps);
     let outputs = printed(&report);
     let expected = [
@@ -244,7 +242,7 @@ fn a_skewed_clock_affects_timestamps_but_not_leases() {
         title: {en: W, ko: 경}
         points: 1
         trace: {order: [{kind: ClockDrift, text: prober found high clock drift}]}
-      - {id: ready, title: {en: R, ko: 준}, points: 1, atRest: false, resource: {of: {kind: Node, name: worker1}, object: {status: {conditions: [{type: Ready, status: 'True'}]}}}}
+      - {id: ready, title: {en: R, ko: 준}, points: 1, atRest: false, has: {of: {kind: Node, name: worker1}, fields: {status: {conditions: [{type: Ready, status: 'True'}]}}}}
       - id: renewed
         title: {en: L, ko: 리}
         points: 1
@@ -370,7 +368,7 @@ fn a_lab_boots_from_a_kubeadm_file() {
       - id: range
         title: {en: It works, ko: 동작한다}
         points: 1
-        resource: {of: {kind: Service, name: kubernetes}, object: {spec: {clusterIP: 10.7.0.1}}}";
+        has: {of: {kind: Service, name: kubernetes}, fields: {spec: {clusterIP: 10.7.0.1}}}";
     let steps = "
   - node: {name: master1, command: [grep audit /etc/kubernetes/manifests/kube-apiserver.yaml]}
   - node: {name: master3, command: ['curl -sSk https://10.0.0.1:10259/healthz']}";

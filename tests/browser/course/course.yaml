@@ -1,4 +1,4 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Course
 title: { en: Tests in a browser, ko: 브라우저 테스트 }
 sessions:

@@ -5,7 +5,7 @@ workload:
   checks:
     - runs: deployment/NAME
     - pods: {of: deployment/NAME, are: Ready, count: COUNT}
-    - available: {of: deployment/NAME}
+    - pods: {of: deployment/NAME, are: Ready, count: {atLeast: 1}}
     - condition: {of: deployment/NAME, type: Available}
     - {always: 30s, runs: deployment/NAME}
     - has: deployment/NAME
@@ -21,7 +21,7 @@ rollout:
     - wait: 10s
   checks:
     - runs: {of: deployment/NAME, image: "nginx:1.27"}
-    - {throughout: task, available: {of: deployment/NAME}}
+    - {throughout: task, pods: {of: deployment/NAME, are: Ready, count: {atLeast: 1}}}
     - reach: {from: deployment/NAME, to: "http://NAME"}
     - unchanged: {of: [service/NAME]}
   ways:
@@ -45,7 +45,7 @@ removal:
   setup: [kubectl: create deployment NAME --image=nginx --replicas=COUNT, wait: 10s]
   checks:
     - pods: {of: pods -l app=NAME, are: Ready, count: 0}
-    - count: {of: pods -l app=NAME, is: 0}
+    - has: {of: pods -l app=NAME, count: 0}
     - gone: pods -l app=NAME
   ways:
     - {points: 3, does: [run: kubectl delete deployment NAME --wait=false]}
@@ -61,7 +61,7 @@ memory:
     - {points: 1, does: [run: kubectl exec NAME -- touch /tmp/other]}
 job:
   checks:
-    - resource: {of: job/NAME, object: {status: {succeeded: 1}}}
+    - has: {of: job/NAME, fields: {status: {succeeded: 1}}}
     - event: {reason: Completed, regarding: {kind: Job, name: NAME}}
     - {sometime: task, pods: {of: job/NAME, are: Running}}
     - wrote: {by: scheduler/0, atLeast: 1}
@@ -155,7 +155,7 @@ crash-loop:
   checks:
     - exec: {in: deployment/NAME, command: "true"}
     - cel: {cel: "d.?status.?readyReplicas.orValue(0) == 1", objects: {d: deployment/NAME}}
-    - resource: {of: deployment/NAME, object: {status: {readyReplicas: 1}}}
+    - has: {of: deployment/NAME, fields: {status: {readyReplicas: 1}}}
     - all: [runs: deployment/NAME, logs: {of: deployment/NAME, output: {contains: up}}]
     - {when: [replacePods], pods: {of: deployment/NAME, are: Ready}}
     # The script tests that the Deployment in $WORKLOAD has a ready pod.
@@ -174,7 +174,7 @@ late-damage:
   setup: [kubectl: create deployment NAME --image=nginx, wait: 10s]
   checks:
     - has: {of: deployment/NAME, fields: {spec: {template: {spec: {containers: [image: busybox]}}}}}
-    - {throughout: task, available: {of: deployment/NAME}}
+    - {throughout: task, pods: {of: deployment/NAME, are: Ready, count: {atLeast: 1}}}
     - changed: {of: pods -l app=NAME, how: deleted, is: 0}
   ways:
     - points: 1

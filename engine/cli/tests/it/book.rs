@@ -203,7 +203,7 @@ fn chromium_shows_a_picture_and_slides() {
         return;
     }
     let home = Home::new();
-    let course = "apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: {en: Notes}\n\
+    let course = "apiVersion: labkit.dev/v1\nkind: Course\ntitle: {en: Notes}\n\
                   sessions: [{id: etcd, title: {en: etcd}, labs: ['builtin:kill-the-leader']}]\n";
     home.write("notes/course.yaml", course);
     home.write(

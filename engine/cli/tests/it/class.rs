@@ -13,14 +13,14 @@ use crate::home::Home;
 
 /// A lab whose answers differ between students.
 pub const LAB: &str = "\
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: vault}
 title: {en: The vault, ko: 금고}
 minutes: 5
 cluster: {etcd: {members: 3}, apiServer: {}, controllerManager: {}}
 variants: {code: {integer: [1000, 999999]}}
-submission: {allow: [apply, create, patch, delete, etcdctl, fault, heal, wait, fastForward, load]}
+submission: {forbid: [stop]}
 tasks:
   - id: open
     lasts: 2s
@@ -34,7 +34,7 @@ tasks:
         title: {en: The config map is there, ko: ConfigMap이 있다}
         points: 2
         eventually: 10s
-        resource: {of: {kind: ConfigMap, name: mine}, object: {data: {a: b}}}
+        has: {of: {kind: ConfigMap, name: mine}, fields: {data: {a: b}}}
       - id: victim
         title: {en: The member that was killed, ko: 죽은 멤버}
         points: 3
@@ -46,7 +46,7 @@ tasks:
         answer: {id: code, equals: \"'code-${code}'\"}
 ";
 
-pub const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: vault\n";
+pub const HEAD: &str = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: vault\n";
 
 pub const STEPS: &str = "\
 steps:

@@ -140,7 +140,7 @@ fn status_sums_the_labs_that_the_course_lists() {
 /// Returns a home folder with the course `mine`, whose only session has these labs.
 fn home_with_course(labs: &str) -> Home {
     let home = Home::new();
-    let head = "apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: Mine\n";
+    let head = "apiVersion: labkit.dev/v1\nkind: Course\ntitle: Mine\n";
     home.write("mine/course.yaml", format!("{head}sessions: [{{id: one, title: One, labs: [{labs}]}}]\n"));
     home
 }

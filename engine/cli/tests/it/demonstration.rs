@@ -68,7 +68,7 @@ fn a_running_lab_follows_its_files_and_keeps_the_work() {
     let home = Home::new();
     let lab = |value: &str| {
         format!(
-            "cluster: {{etcd: {{members: 1}}}}\nsubmission: {{allow: [etcdctl]}}\ntasks:\n  - id: one\n    checks: [{{id: key, title: Key, points: 1, etcd: {{keys: [{{key: a, value: {value}}}]}}}}]\n"
+            "cluster: {{etcd: {{members: 1}}}}\ntasks:\n  - id: one\n    checks: [{{id: key, title: Key, points: 1, etcd: {{keys: [{{key: a, value: {value}}}]}}}}]\n"
         )
     };
     home.write_lab("mine", &lab("first"));

@@ -4,9 +4,8 @@ use serde_json::{Value, json};
 
 use crate::home::Home;
 
-const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\n";
+const HEAD: &str = "apiVersion: labkit.dev/v1\n";
 const LAB: &str = "cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 setup: [{etcdctl: put door open}, {etcdctl: put gate open}]
 tasks:
   - id: repair
@@ -111,7 +110,6 @@ fn lint_finds_causes_that_break_nothing_or_are_not_repaired() {
 #[test]
 fn lint_warns_of_a_repair_that_deletes_what_a_check_names() {
     let lab = "cluster: {etcd: {members: 1}, apiServer: {}}
-submission: {allow: [etcdctl, kubectl]}
 setup: [{kubectl: create configmap door --from-literal state=open}]
 tasks:
   - id: repair
@@ -275,7 +273,6 @@ fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
 fn a_missed_question_is_explained_and_can_be_reopened() {
     let home = course();
     let question = "cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 variants: {code: {integer: [1000, 999999999]}, spare: {choice: [attic]}}
 tasks:
   - id: question

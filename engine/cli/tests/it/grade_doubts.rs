@@ -20,8 +20,6 @@ tasks:
 fn course(lab: &str, body: &str) -> Home {
     let home = Home::new();
     home.write_lab(lab, body);
-    let definition = format!("{lab}/lab.yaml");
-    home.write(&definition, home.read(&definition).replace("v1alpha1", "v1"));
     let entry = json!({"lab": lab, "exam": lab == "quiz"});
     home.write(
         "labs/course.yaml",
@@ -287,7 +285,7 @@ fn a_finished_task_that_the_replay_does_not_confirm_is_a_doubt() {
 #[test]
 fn the_points_of_a_stand_in_count_only_by_a_decision_for_the_whole_lab() {
     let lab = "cluster: basic\nrealCluster: {image: counter}\ntasks:\n  - id: work\n    title: Work\n    \
-               checks: [{id: there, title: There, points: 10, resource: {of: configmap/c}}]\n";
+               checks: [{id: there, title: There, points: 10, has: {of: configmap/c}}]\n";
     let home = course("ship", lab);
     let manifest = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c}}";
     home.write("in/ship/1001/c.yaml", manifest);

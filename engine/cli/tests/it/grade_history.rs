@@ -23,7 +23,7 @@ fn class() -> Home {
 
 fn write_policy(home: &Home, penalty_percent: u32, overrides: &str) {
     let policy = format!(
-        "apiVersion: labkit.dev/v1alpha1\nkind: GradingPolicy\ntimeZone: UTC\nlate: {{percentPerDay: {penalty_percent}}}\n\
+        "apiVersion: labkit.dev/v1\nkind: GradingPolicy\ntimeZone: UTC\nlate: {{percentPerDay: {penalty_percent}}}\n\
          labs: {{keys: {{due: 2020-03-01 12:00}}, essay: {{due: 2020-03-01 12:00}}}}\noverrides: [{overrides}]\n"
     );
     home.write("fall/grading.yaml", policy);

@@ -13,17 +13,15 @@ use crate::submission_forms::zipped;
 /// Its checks count at once, because a state that has to last takes half a minute.
 const SETTINGS: &str = "
 cluster: {preset: basic}
-submission: {allow: [apply, kubectl, fastForward]}
 tasks:
   - id: app
     checks:
-      - {id: settings, points: 1, atRest: false, resource: {of: {kind: ConfigMap, name: settings}}}
+      - {id: settings, points: 1, atRest: false, eventually: 1s, has: {of: {kind: ConfigMap, name: settings}}}
 ";
 
 /// Only a build earns the point, so the simulation never awards it.
 const PROGRAM: &str = "
-cluster: {preset: basic}
-submission: {allow: [apply, kubectl, fastForward]}
+cluster: {preset: basic, unknownImages: standIn}
 realCluster: {image: counter}
 tasks:
   - id: app
@@ -31,18 +29,18 @@ tasks:
       - id: built
         points: 1
         atRest: false
-        resource: {of: {kind: Pod, name: counter}, object: {spec: {containers: [{image: {$contains: 'counter:labkit-'}}]}}}
+        eventually: 1s
+        has: {of: {kind: Pod, name: counter}, fields: {spec: {containers: [{image: {$contains: 'counter:labkit-'}}]}}}
 ";
 
 const FAULTY: &str = "
 cluster: {preset: basic}
-submission: {allow: [apply, kubectl, fastForward]}
 setup:
   - fastForward: 1m
 tasks:
   - id: app
     checks:
-      - {id: settings, points: 1, resource: {of: {kind: ConfigMap, name: settings}}}
+      - {id: settings, points: 1, has: {of: {kind: ConfigMap, name: settings}}}
 ";
 
 const CONFIG_MAP: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n";

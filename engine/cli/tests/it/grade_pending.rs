@@ -66,7 +66,7 @@ fn an_earlier_grade_stays_while_a_resubmission_waits() {
 fn an_override_settles_a_pending_grade() {
     let home = class();
     let policy = "kind: GradingPolicy\noverrides: [{student: kim, lab: keys, points: 1}]";
-    home.write("grading.yaml", format!("apiVersion: labkit.dev/v1alpha1\n{policy}\n"));
+    home.write("grading.yaml", format!("apiVersion: labkit.dev/v1\n{policy}\n"));
     grade(&home, "keys class --policy grading.yaml", GRADEBOOK).exits_with(0);
     let gradebook: Value = serde_json::from_str(&home.read("grades/gradebook.json")).unwrap();
     let kim = &gradebook["students"][0];
@@ -84,7 +84,7 @@ fn a_sandbox_that_passes_only_the_probe_gives_gradescope_no_score() {
     fs::set_permissions(script, Permissions::from_mode(0o755)).unwrap();
     home.write(
         "class/park_703_3_submission.yaml",
-        "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: keys\nscript: echo\n",
+        "apiVersion: labkit.dev/v1\nkind: Submission\nlab: keys\nscript: echo\n",
     );
     let output = grade(&home, "keys class", "--allow-scripts --format gradescope").exits_with(1);
     let results: Value = serde_json::from_str(&output.out).unwrap();

@@ -105,7 +105,7 @@ impl Home {
 
     /// Writes a lab whose start and solution are empty, in a folder of its name. `body` is the end of its lab.yaml.
     pub fn write_lab(&self, name: &str, body: &str) {
-        let head = "apiVersion: labkit.dev/v1alpha1\n";
+        let head = "apiVersion: labkit.dev/v1\n";
         let tasks = body.lines().filter_map(|line| line.strip_prefix("  - id: "));
         let tasks: String = tasks.map(|id| ["\n{{task ", id, "}}\n"].concat()).collect();
         let metadata = format!("kind: Lab\nmetadata: {{name: {name}}}\ntitle: {{en: {name}}}\nminutes: 1\n");

@@ -141,7 +141,7 @@ fn attack_by_text(attacks: &mut Attacks) {
     );
     attacks.submission("a-second-document", Refused, format!("---\n{HEAD}"));
     attacks.submission("merge-key", Refused, "a: &a {victim: x}\nanswers: {<<: *a}");
-    attacks.bytes("another-version", Refused, HEAD.replace("v1alpha1", "v9"));
+    attacks.bytes("another-version", Refused, HEAD.replace("v1", "v9"));
     attacks.bytes("another-kind", Refused, HEAD.replace("Submission", "Lab"));
     attacks.bytes("another-lab", Refused, HEAD.replace("vault", "../honest"));
     attacks.submission("points-for-me", Refused, "points: 10\ngrade: 10");

@@ -4,7 +4,7 @@ use crate::home::Home;
 use crate::running_lab::tiny;
 
 const COURSE: &str = "\
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Course
 title: A
 sessions: [{id: a, title: A, labs: [tiny]}]

@@ -13,7 +13,7 @@ fn start_lab() -> Home {
     let check = "{id: switched, title: {en: switched}, points: 1, exec: {in: {node: worker1}, command: grep -x on /root/switch}}";
     let cluster = "{etcd: {members: 1}, apiServer: {}, nodes: {count: 1}}";
     let tasks = format!("tasks:\n  - id: switch\n    checks: [{check}]\n");
-    home.write_lab("switch", &format!("cluster: {cluster}\nsubmission: {{allow: [node, wait]}}\n{tasks}"));
+    home.write_lab("switch", &format!("cluster: {cluster}\n{tasks}"));
     start(&home, "./switch");
     home
 }

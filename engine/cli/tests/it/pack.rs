@@ -34,16 +34,12 @@ fn a_handout_is_not_overwritten_and_has_no_solution_to_test() {
 
 fn write_course(home: &Home, lab: &str) {
     let sessions = format!("sessions: [{{id: one, title: One, labs: [{lab}]}}]");
-    home.write(
-        "course.yaml",
-        format!("apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: One\n{sessions}\n"),
-    );
+    home.write("course.yaml", format!("apiVersion: labkit.dev/v1\nkind: Course\ntitle: One\n{sessions}\n"));
 }
 
 /// A lab with constant answers.
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [wait]}
 tasks:
   - id: ask
     checks:
@@ -56,7 +52,7 @@ tasks:
 #[test]
 fn a_packed_lab_checks_answers_without_revealing_them() {
     let home = Home::new();
-    let head = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: ports\n";
+    let head = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: ports\n";
     home.write_lab("ports", LAB);
     write_course(&home, "ports");
     home.run(&["pack", "--student", "--out", "handout"]).exits_with(0);
@@ -93,7 +89,6 @@ fn course_with_exam(home: &Home) {
         "final",
         "cluster: {etcd: {members: 3}}
 variants: {code: {choice: [7]}}
-submission: {allow: [fault]}
 setup: [{etcdctl: 'put code ${code}'}]
 tasks:
   - id: read

@@ -8,14 +8,13 @@ use crate::home::{CommandOutput, Home, interrupt};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}}
-submission: {allow: [kubectl]}
 setup:
   - kubectl: run web --image=nginx
   - kubectl: expose pod web --port=8000 --target-port=80
   - kubectl: wait --for=condition=Ready pod/web
 tasks:
   - id: one
-    checks: [{id: gone, title: {en: Gone}, points: 1, count: {of: {kind: Pod}, is: 0}}]
+    checks: [{id: gone, title: {en: Gone}, points: 1, has: {of: {kind: Pod}, count: 0}}]
 ";
 
 fn get(mut connection: TcpStream, path: &str) -> String {

@@ -84,10 +84,7 @@ fn source_files_are_graded_in_the_sandbox() {
     home.write("class/twice/a.js", &own);
     home.write("class/twice/b.js", "");
     home.write("class/yaml/passwords.js", &own);
-    home.write(
-        "class/yaml/submission.yaml",
-        "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: keys\n",
-    );
+    home.write("class/yaml/submission.yaml", "apiVersion: labkit.dev/v1\nkind: Submission\nlab: keys\n");
     let class = grades(home.run(&["grade", "./keys", "class", "--format", "json"]).exits_with(0));
     for (student, outcome, points) in
         [("kim", "graded", 10), ("loops", "graded", 0), ("twice", "refused", 0), ("yaml", "graded", 0)]

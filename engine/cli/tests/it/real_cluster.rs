@@ -12,18 +12,16 @@ use crate::playground::Playground;
 /// Its checks count at once, because a state that has to last takes half a minute.
 pub const SETTINGS: &str = "
 cluster: {preset: basic}
-submission: {allow: [apply, kubectl, wait]}
 setup:
   - kubectl: create configmap given --from-literal=mode=slow
 tasks:
   - id: settings
     checks:
-      - {id: exists, points: 1, atRest: false, resource: {of: configmap/settings, object: {}}}
+      - {id: exists, points: 1, atRest: false, eventually: 1s, has: {of: configmap/settings, fields: {}}}
 ";
 
 const WEB: &str = "
 cluster: {preset: standard, apiServer: {flags: {authorization-mode: 'Node,RBAC'}}}
-submission: {allow: [apply, kubectl, wait]}
 setup:
   - kubectl: create configmap given --from-literal=mode=slow
   - kubectl: run client --image=busybox:1.36 -- sleep infinity
@@ -141,7 +139,7 @@ fn a_lab_that_needs_the_simulation_is_refused_with_its_line() {
         &SETTINGS.replace("- kubectl: create", "- stop: scheduler/0\n  - kubectl: create"),
     );
     let refused = home.run(&["run", "./crash", "--cluster", "any"]);
-    refused.exits_with(2).err_has(&["lab.yaml:10:5", "`stop` needs the simulation"]);
+    refused.exits_with(2).err_has(&["lab.yaml:9:5", "`stop` needs the simulation"]);
 }
 
 #[test]
@@ -154,7 +152,7 @@ fn a_setup_that_changes_what_the_cluster_had_is_refused_with_its_line() {
         let steps = format!("- kubectl: {command}\n  - kubectl: create");
         home.write_lab(name, &SETTINGS.replace("- kubectl: create", &steps));
         let refused = home.run(&["run", &format!("./{name}"), "--cluster", "any"]);
-        refused.exits_with(2).err_has(&["lab.yaml:10:5", "`kubectl` needs the simulation", object]);
+        refused.exits_with(2).err_has(&["lab.yaml:9:5", "`kubectl` needs the simulation", object]);
     }
     home.run(&["start", "spread-the-replicas", "--cluster", "any"]).exits_with(2).err_has(&["nodes/"]);
 }

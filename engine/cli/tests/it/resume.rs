@@ -257,7 +257,7 @@ fn points_survive_changes_of_the_course() {
     fs::create_dir(home.path().join("labs")).unwrap();
     fs::rename(home.path().join("tiny"), home.path().join("labs/tiny")).unwrap();
     let course = |title: &str, labs: &str| {
-        let head = "apiVersion: labkit.dev/v1alpha1\nkind: Course\n";
+        let head = "apiVersion: labkit.dev/v1\nkind: Course\n";
         let sessions = format!("sessions:\n  - {{id: one, title: {{en: One, ko: 하나}}, labs: [{labs}]}}\n");
         home.write("labs/course.yaml", format!("{head}title: {{en: {title}, ko: {title}}}\n{sessions}"));
     };

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::home::{DATA, Home};
 
 const HEAD: &str = "apiVersion: labkit.dev/v1\n";
-const ETCD: &str = "cluster: {etcd: {members: 1}}\nsubmission: {allow: [etcdctl]}\n";
+const ETCD: &str = "cluster: {etcd: {members: 1}}\n";
 const DOOR: &str = "tasks:
   - id: open
     hints: [Use put.]

@@ -13,13 +13,12 @@ const LAB: &str = "kill-the-leader";
 
 /// A lab with one etcd member, one key to set, and one question.
 pub const TINY: &str = "\
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: tiny}
 title: {en: Tiny, ko: 작은 실습}
 minutes: 1
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: put
     title: {en: Put it, ko: 넣기}
@@ -30,7 +29,7 @@ tasks:
     checks:
       - {id: leader, title: {en: The leader, ko: 리더}, points: 1, answer: {id: leader, equals: etcd.leader.name}}
 ";
-pub const SUBMISSION: &str = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: tiny\n";
+pub const SUBMISSION: &str = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: tiny\n";
 
 pub fn tiny(home: &Home) {
     home.write("tiny/lab.yaml", TINY);
@@ -264,7 +263,6 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
 const TIMED: &str = "\
 cluster: {etcd: {members: 3}}
 variants: {killAt: {duration: [2s, 6s]}}
-submission: {allow: [fastForward]}
 tasks:
   - id: name
     lasts: 8s

@@ -129,7 +129,7 @@ fn a_script_finds_only_the_files_that_students_have() {
     let home = Home::new();
     vault(&home);
     let course = "kind: Course\ntitle: Mine\nsessions: [{id: one, title: One, labs: [vault]}]";
-    home.write("course.yaml", format!("apiVersion: labkit.dev/v1alpha1\n{course}\n"));
+    home.write("course.yaml", format!("apiVersion: labkit.dev/v1\n{course}\n"));
     home.write("roster.csv", "id,name\nkim,Kim\nlee,Lee\n");
     home.write("vault/notes.txt", "for the instructor");
     home.write("class/lee/submission.yaml", HEAD);

@@ -6,7 +6,6 @@ use crate::home::{DATA, Home};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: put
     hints: [Use etcdctl put.]

@@ -253,7 +253,7 @@ fn next_leads_a_person_to_the_next_lab_and_asks_a_script_nothing() {
     let sessions = "[{id: a, title: A, labs: [two, one]}]";
     home.write(
         "course.yaml",
-        format!("{{apiVersion: labkit.dev/v1alpha1, kind: Course, title: Two, sessions: {sessions}}}"),
+        format!("{{apiVersion: labkit.dev/v1, kind: Course, title: Two, sessions: {sessions}}}"),
     );
     home.write(".bashrc", "PS1='own> '\n");
     let shell = find_program("bash").unwrap().display().to_string();

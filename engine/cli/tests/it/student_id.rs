@@ -35,7 +35,7 @@ fn submit(home: &Home, file: &str, student: Option<&str>) {
     let (number, id) =
         (number(home, student), student.map(|id| format!("student: '{id}', ")).unwrap_or_default());
     let text = format!(
-        "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: secret\nanswers: {{number: {number}}}\n\
+        "apiVersion: labkit.dev/v1\nkind: Submission\nlab: secret\nanswers: {{number: {number}}}\n\
          played: {{{id}chance: 1, tasks: [{{id: find, lasted: 1ms}}]}}\n"
     );
     home.write(file, text);
@@ -66,10 +66,7 @@ fn work_is_graded_as_it_was_done_unless_it_is_a_classmates_or_the_policy_forbids
     submit(&home, "late/6.yaml", Some("2"));
     check(&home.json(&["grade", "./secret", "late", "--out", "grades"]), "6", 0, "as `2`");
 
-    home.write(
-        "policy.yaml",
-        "apiVersion: labkit.dev/v1alpha1\nkind: GradingPolicy\nassignedVariants: true\n",
-    );
+    home.write("policy.yaml", "apiVersion: labkit.dev/v1\nkind: GradingPolicy\nassignedVariants: true\n");
     let class = home.json(&[&words[..], &["--policy", "policy.yaml"]].concat());
     check(&class, "1", 0, "earns 10/10");
     check(&class, "2", 0, "the policy requires");

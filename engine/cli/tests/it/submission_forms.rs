@@ -19,13 +19,12 @@ use crate::home::Home;
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
 variants: {number: {integer: [1000, 999999]}}
-submission: {allow: [wait]}
 tasks:
   - id: find
     title: {en: Find it, ko: 찾기}
     checks: [{id: told, title: {en: The number, ko: 번호}, points: 10, answer: {id: number, equals: \"int(${number})\"}}]
 ";
-const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: dice\n";
+const HEAD: &str = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: dice\n";
 
 /// Writes the lab into a home folder, and loads it.
 fn dice_lab(home: &Home) -> LabFolder {

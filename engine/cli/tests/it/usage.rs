@@ -94,7 +94,7 @@ fn a_stale_solution_stops_only_the_commands_that_grade_it() {
     let home = Home::new();
     tiny(&home);
     std::fs::remove_dir_all(home.path().join("tiny/start")).unwrap();
-    let empty = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: tiny\n";
+    let empty = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: tiny\n";
     home.write("work/submission.yaml", empty);
     home.write("tiny/solution/submission.yaml", format!("{empty}answers: {{renamed: 1}}\n"));
     home.run(&["run", "tiny"]).exits_with(1).out_has(&["0/3"]);

@@ -1,11 +1,10 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: { name: colors, number: "1.1" }
 title: { en: Keys and revisions, ko: 키와 리비전 }
 minutes: 5
 cluster: { etcd: { members: 1 } }
 variants: { unused: { integer: [1, 99] } }
-submission: { allow: [etcdctl, wait, answer] }
 tasks:
   - id: store
     title: { en: Store a key, ko: 키 저장하기 }

@@ -1,4 +1,4 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: { name: midterm, number: "1.2" }
 title: { en: Midterm, ko: 중간고사 }
@@ -6,7 +6,6 @@ minutes: 30
 anyOrder: true
 variants: { hours: { integer: [2, 9] } }
 cluster: { etcd: { members: 1 } }
-submission: { allow: [etcdctl, wait] }
 tasks:
   - id: store
     title: { en: Store three keys, ko: 키 세 개 저장하기 }

@@ -1,17 +1,16 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: { name: come-back }
 title: { en: A pod that comes back, ko: 돌아오는 Pod }
 minutes: 5
 cluster: { etcd: { members: 1 }, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: { count: 2 } }
-submission: { allow: [kubectl, create, wait, fastForward] }
 tasks:
   - id: run
     checks:
       - id: running
         title: { en: A pod of web is running, ko: web의 Pod가 실행 중이다 }
         points: 1
-        count: { of: { kind: Pod, labelSelector: app=web, fieldSelector: status.phase=Running }, atLeast: 1 }
+        has: { of: { kind: Pod, labelSelector: app=web, fieldSelector: status.phase=Running }, count: { atLeast: 1 } }
       - id: returns
         title: { en: A deleted pod comes back, ko: 삭제한 Pod가 돌아온다 }
         points: 4
@@ -22,4 +21,4 @@ tasks:
           checks:
             - id: back
               title: { en: There is a new pod, ko: 새 Pod가 있다 }
-              count: { of: { kind: Pod, labelSelector: app=web }, atLeast: 1 }
+              has: { of: { kind: Pod, labelSelector: app=web }, count: { atLeast: 1 } }

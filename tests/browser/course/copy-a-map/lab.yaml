@@ -1,4 +1,4 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: { name: copy-a-map }
 title: { en: Copy a ConfigMap, ko: ConfigMap 복사하기 }
@@ -7,7 +7,6 @@ cluster:
   etcd: { members: 1 }
   apiServer: {}
   programs: { copier: { role: controller, for: ConfigMap, skeleton: skeleton.js } }
-submission: { allow: [program, kubectl, create, wait, fastForward] }
 tasks:
   - id: copy
     checks:
@@ -22,4 +21,4 @@ tasks:
           checks:
             - id: copied
               title: { en: There is a copy, ko: 복사본이 있다 }
-              count: { of: { kind: ConfigMap, labelSelector: copy=true }, atLeast: 1 }
+              has: { of: { kind: ConfigMap, labelSelector: copy=true }, count: { atLeast: 1 } }

@@ -1,10 +1,10 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: good}
 title: {en: A good lab, ko: 좋은 실습}
 minutes: 5
 cluster: {etcd: {members: 3}, apiServer: {}}
-submission: {allow: [etcdctl, wait]}
+submission: {forbid: [fault]}
 setup:
   - {as: {user: bob, group: dev}, scale: {kind: Deployment, name: web, replicas: 2}}
   - {as: [bob], scale: {kind: Deployment, name: web, replicas: 2}}

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: good}
 title: {en: A good lab, ko: 좋은 실습}
@@ -8,7 +8,7 @@ cluster:
   etcd: {members: 3}
   apiServer: {}
 variants: {killAt: {duration: [1s, 2s]}}
-submission: {allow: [etcdctl, wait]}
+submission: {forbid: [fault]}
 setup:
   - {id: writer, load: {rate: 10/s, etcdctl: "put seq ${n}"}}
 tasks:
@@ -25,19 +25,11 @@ tasks:
         title: {en: Named, ko: 이름}
         points: 1
         answer: {id: leader, equals: "etcd.leader.name"}
-      - id: gone
-        title: {en: Gone, ko: 없음}
-        points: 1
-        resource: {of: {kind: Pod, name: web}, absent: true, object: {status: {phase: Running}}}
-      - id: counted
-        title: {en: Counted, ko: 개수}
-        points: 1
-        count: {of: {kind: Pod, name: web}, is: 3}
       - id: labelled
         title: {en: Labelled, ko: 레이블}
         points: 1
-        count: {of: {kind: Pod, labelSelector: "app in web"}, is: 3}
+        has: {of: {kind: Pod, labelSelector: "app in web"}, count: 3}
       - id: placed
         title: {en: Placed, ko: 배치}
         points: 1
-        count: {of: {kind: Pod, fieldSelector: "spec.nodeName"}, is: 3}
+        has: {of: {kind: Pod, fieldSelector: "spec.nodeName"}, count: 3}

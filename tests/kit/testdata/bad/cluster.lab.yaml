@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: good}
 title: {en: A good lab, ko: 좋은 실습}
@@ -8,7 +8,7 @@ cluster:
   scheduler: {}
   etcd: {members: 2}
 variants: {killAt: {duration: [1s, 2s]}}
-submission: {allow: [etcdctl, wait]}
+submission: {forbid: [fault]}
 setup:
   - {id: writer, load: {rate: 10/s, etcdctl: "put seq ${n}"}}
 tasks:

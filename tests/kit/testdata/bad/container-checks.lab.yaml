@@ -1,10 +1,10 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: good}
 title: {en: A good lab, ko: 좋은 실습}
 minutes: 5
 cluster: {etcd: {members: 3}, apiServer: {}, nodes: {count: 1}}
-submission: {allow: [etcdctl, wait]}
+submission: {forbid: [fault]}
 tasks:
   - id: one
     faults: [{id: crash, at: 1s, kill: etcd/leader}]

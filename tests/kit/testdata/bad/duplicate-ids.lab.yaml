@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: good}
 title: {en: A good lab, ko: 좋은 실습}
@@ -7,7 +7,7 @@ minutes: 5
 cluster:
   etcd: {members: 3}
 variants: {killAt: {duration: [1s, 2s]}}
-submission: {allow: [etcdctl, wait]}
+submission: {forbid: [fault]}
 setup:
   - {id: writer, load: {rate: 10/s, etcdctl: "put seq ${n}"}}
 tasks:

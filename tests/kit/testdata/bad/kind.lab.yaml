@@ -7,7 +7,7 @@ minutes: 5
 cluster:
   etcd: {members: 3}
 variants: {killAt: {duration: [1s, 2s]}}
-submission: {allow: [etcdctl, wait]}
+submission: {forbid: [fault]}
 setup:
   - {id: writer, load: {rate: 10/s, etcdctl: "put seq ${n}"}}
 tasks:

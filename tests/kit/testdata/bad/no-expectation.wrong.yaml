@@ -1,4 +1,4 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: good
 steps: [{wait: 5s}]

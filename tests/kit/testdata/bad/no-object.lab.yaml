@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: good}
 title: {en: A good lab, ko: 좋은 실습}
@@ -8,7 +8,7 @@ cluster:
   etcd: {members: 3}
   apiServer: {}
 variants: {killAt: {duration: [1s, 2s]}}
-submission: {allow: [etcdctl, wait]}
+submission: {forbid: [fault]}
 setup:
   - {id: writer, load: {rate: 10/s, etcdctl: "put seq ${n}"}}
 tasks:
@@ -19,12 +19,12 @@ tasks:
       - id: kept
         title: {en: Kept, ko: 남았다}
         points: 1
-        resource: {of: {kind: Pod}, object: {spec: {}}}
+        has: {fields: {spec: {}}}
       - id: named
         title: {en: Named, ko: 이름}
         points: 1
         after: [kept]
-        count: {of: {kind: Podd}}
+        has: {of: {kind: Podd}}
       - id: e
         title: {en: E, ko: 이}
         points: 1

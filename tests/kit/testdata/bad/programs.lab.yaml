@@ -1,4 +1,4 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: good}
 title: Programs and trials
@@ -9,7 +9,7 @@ cluster:
   programs:
     sites: {role: controller, owns: [Secrets], skeleton: missing.js}
     rank: {role: schedulerPlugin}
-submission: {allow: [etcdctl, wait]}
+submission: {forbid: [fault]}
 setup:
   - program: {source: "console.log(`${1 + 1}`)"}
 tasks:
@@ -24,4 +24,4 @@ tasks:
           checks:
             - id: inner
               title: Inner
-              trial: {does: We nested it., faults: [crash], checks: [{id: a, title: A, count: {of: {kind: Pod}, is: 0}}]}
+              trial: {does: We nested it., faults: [crash], checks: [{id: a, title: A, has: {of: {kind: Pod}, count: 0}}]}

@@ -1,4 +1,4 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: bad
 steps: [{wait: 5s, task: two}, {apply: {file: a.yaml}}]

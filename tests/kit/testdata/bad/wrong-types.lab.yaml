@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: good}
 title: [A good lab]
@@ -7,7 +7,7 @@ minutes: soon
 cluster:
   etcd: {members: 3}
 variants: {killAt: {duration: [1s, 2s]}}
-submission: {allow: etcdctl}
+submission: {forbid: fault}
 setup:
   - {id: writer, load: {rate: 10/s, etcdctl: "put seq ${n}"}}
 tasks:

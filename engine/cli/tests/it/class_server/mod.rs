@@ -36,7 +36,7 @@ fn course(is_exam: bool) -> Home {
     let sessions = format!("[{{id: a, title: A, labs: [note, {{lab: secret, exam: {is_exam}}}]}}]");
     home.write(
         "labs/course.yaml",
-        format!("{{apiVersion: labkit.dev/v1alpha1, kind: Course, title: Mine, sessions: {sessions}}}"),
+        format!("{{apiVersion: labkit.dev/v1, kind: Course, title: Mine, sessions: {sessions}}}"),
     );
     home.write("roster.csv", ROSTER);
     home
@@ -148,7 +148,7 @@ fn token_of(home: &Home, student: &str) -> String {
 #[test]
 fn work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
     let home = course(false);
-    home.write("late.yaml", "{apiVersion: labkit.dev/v1alpha1, kind: GradingPolicy, late: {percentPerDay: 10, percentMax: 10}, labs: {secret: {due: 2020-01-01T00:00Z}}}");
+    home.write("late.yaml", "{apiVersion: labkit.dev/v1, kind: GradingPolicy, late: {percentPerDay: 10, percentMax: 10}, labs: {secret: {due: 2020-01-01T00:00Z}}}");
     let mut server = Server::start(&home, "--roster roster.csv --policy late.yaml");
     let (ara, staff) = (token_of(&home, "1001"), server.token("wall"));
     let first = work(Some("<i>7"));

@@ -18,7 +18,6 @@ fn transcript(home: &Home, snapshot: &Path) -> (String, String) {
     home.write_lab(
         LAB,
         "cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl, etcdRequest, wait]}
 tasks:
   - id: one
     checks: [{id: color, title: {en: Color}, points: 1, etcd: {keys: [{key: done, value: 'yes'}]}}]

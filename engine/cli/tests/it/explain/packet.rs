@@ -17,7 +17,7 @@ cluster:
 tasks:
   - id: expose
     checks:
-      - {id: web, title: {en: It exists}, points: 1, resource: {of: {kind: Service, name: web}}}
+      - {id: web, title: {en: It exists}, points: 1, has: {of: {kind: Service, name: web}}}
 ";
 
 #[test]

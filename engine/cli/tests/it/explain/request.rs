@@ -21,7 +21,7 @@ cluster:
 tasks:
   - id: look
     checks:
-      - {id: map, title: {en: It exists}, points: 1, resource: {of: {kind: ConfigMap, name: a}}}
+      - {id: map, title: {en: It exists}, points: 1, has: {of: {kind: ConfigMap, name: a}}}
 ";
 
 #[test]

@@ -16,7 +16,6 @@ use crate::live::built_in;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: put
     checks:
@@ -38,10 +37,7 @@ pub fn write_course(home: &Home) {
         home.write_lab(name, LAB);
     }
     let sessions = "sessions: [{id: one, title: One, labs: [note, {lab: secret, exam: true}]}]";
-    home.write(
-        "course.yaml",
-        format!("apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: Small\n{sessions}\n"),
-    );
+    home.write("course.yaml", format!("apiVersion: labkit.dev/v1\nkind: Course\ntitle: Small\n{sessions}\n"));
 }
 
 /// Dropping it kills the server.

@@ -14,7 +14,6 @@ use crate::resume::end_process;
 /// Each set of keys has other points. The task never ends, so points can always be lost again.
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: put
     checks:
@@ -25,7 +24,7 @@ tasks:
 ";
 
 const POLICY: &str = "\
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: GradingPolicy
 timeZone: UTC
 late: {percentPerDay: 10, percentMax: 50}

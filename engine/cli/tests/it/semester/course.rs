@@ -7,7 +7,7 @@ use labkit_sim::Seed;
 use crate::home::Home;
 
 pub const LABS: usize = 5;
-const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\n";
+const HEAD: &str = "apiVersion: labkit.dev/v1\n";
 
 pub struct Course(Vec<LabFolder>);
 

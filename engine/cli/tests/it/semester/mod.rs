@@ -59,7 +59,7 @@ fn policy(people: &[Person]) -> String {
         .collect();
     let (overridden, excused) = (&people[OVERRIDDEN].number, &people[EXCUSED].number);
     format!(
-        "apiVersion: labkit.dev/v1alpha1\nkind: GradingPolicy\ntimeZone: Asia/Seoul\n\
+        "apiVersion: labkit.dev/v1\nkind: GradingPolicy\ntimeZone: Asia/Seoul\n\
          late: {{percentPerDay: 10, percentMax: 30}}\nlabs:\n{labs}overrides:\n\
          - {{student: {overridden}, lab: lab-2, points: 3.5, reason: oral exam}}\n\
          - {{student: {excused}, lab: lab-3, excused: true}}\n"

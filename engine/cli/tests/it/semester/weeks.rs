@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::home::{CommandOutput, Home};
 use crate::submission_forms::zipped;
 
-const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\n";
+const HEAD: &str = "apiVersion: labkit.dev/v1\n";
 pub const WORD: &str =
     "{id: word, title: Word, points: 4, hint: Think of etcd., answer: {id: word, equals: \"'raft'\"}}";
 pub const COUNT: &str = "{id: count, title: Count, points: 6, answer: {id: count, equals: '3'}}";

@@ -82,7 +82,7 @@ mod tests {
     fn domains_get_their_share_of_the_drills() {
         let weights = [30, 25, 20, 15, 10];
         let domains = weights.map(|weight| json!({"title": "A", "weight": weight, "topics": ["a"]}));
-        let exam = json!({"apiVersion": "labkit.dev/v1alpha1", "kind": "DrillExam", "drills": 10, "minutes": 1, "passPercent": 1, "domains": domains});
+        let exam = json!({"apiVersion": "labkit.dev/v1", "kind": "DrillExam", "drills": 10, "minutes": 1, "passPercent": 1, "domains": domains});
         let exam: DrillExam = serde_json::from_value(exam).unwrap();
         for weight in weights {
             let count = |random| exam.allot(random).iter().filter(|domain| domain.weight == weight).count();

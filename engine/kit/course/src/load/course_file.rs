@@ -77,9 +77,8 @@ mod tests {
     /// `sessions` has `@` at the place of the new lab.
     #[track_caller]
     fn check(sessions: &str, folder: &str, expected: Option<(&str, &str)>) {
-        let course = format!(
-            "\u{feff}apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: 강의\nsessions:\n{sessions}"
-        );
+        let course =
+            format!("\u{feff}apiVersion: labkit.dev/v1\nkind: Course\ntitle: 강의\nsessions:\n{sessions}");
         let expected = expected.map(|(added, session)| EditedCourse {
             text: course.replace('@', added),
             session: session.to_owned(),

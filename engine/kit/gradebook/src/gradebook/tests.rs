@@ -8,7 +8,7 @@ use labkit_submissions::roster::Roster;
 use super::*;
 use crate::rules::{KnownLab, Rules};
 
-const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\nkind: GradingPolicy\n";
+const HEAD: &str = "apiVersion: labkit.dev/v1\nkind: GradingPolicy\n";
 const PENALTY: &str = "timeZone: America/New_York\nlate: {percentPerDay: 10, percentMax: 25, graceMinutes: 5}\n\
     labs: {web: {due: 2026-10-05}}\n";
 

@@ -16,7 +16,7 @@ const CREATE_SHOP: &str = "steps: [{kubectl: create deployment shop --image=ngin
 /// Probes a lab with one task, whose checks are named c0, c1 and so on.
 #[track_caller]
 fn check(probe: fn(&Subject<'_>), lab: &str, checks: &[&str], solution: &str, expected: &[&str]) {
-    let head = "apiVersion: labkit.dev/v1alpha1";
+    let head = "apiVersion: labkit.dev/v1";
     let checks = checks
         .iter()
         .enumerate()
@@ -24,7 +24,7 @@ fn check(probe: fn(&Subject<'_>), lab: &str, checks: &[&str], solution: &str, ex
     let checks = checks.into_iter().collect::<Vec<_>>().join(", ");
     let lab = format!(
         "{head}\nkind: Lab\nmetadata: {{name: made}}\ntitle: Made\nminutes: 1\n{lab}\n\
-         submission: {{allow: [apply, create, patch, delete, kubectl, etcdctl]}}\ntasks: [{{id: t, checks: [{checks}]}}]\n"
+         tasks: [{{id: t, checks: [{checks}]}}]\n"
     );
     let files = [
         ("lab.yaml", lab),
@@ -102,7 +102,7 @@ fn a_result_must_not_be_built_by_hand() {
       put /registry/configmaps/default/prices
       '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "prices", "namespace": "default"}}'"#;
     let found = "rebuild.t: creating ConfigMap prices by hand earns all points of t/c0";
-    check(shortcuts::probe, API, &["resource: {of: {kind: ConfigMap, name: prices}}"], solution, &[found]);
+    check(shortcuts::probe, API, &["has: {of: {kind: ConfigMap, name: prices}}"], solution, &[found]);
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn the_tool_is_free() {
 
 #[test]
 fn a_restart_is_free() {
-    let single = "count: {of: {kind: ReplicaSet}, is: 1}";
+    let single = "has: {of: {kind: ReplicaSet}, count: 1}";
     let found = "restart.t: a rolling restart of Deployment shop fails t/c0";
     check(variations::probe, NODES, &[single], CREATE_SHOP, &[found]);
 }

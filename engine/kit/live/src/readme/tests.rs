@@ -10,7 +10,7 @@ const QUIZ: &str =
 
 fn lab(exam: Option<serde_json::Value>) -> Lab {
     let lab = json!({
-        "apiVersion": "labkit.dev/v1alpha1", "kind": "Lab", "metadata": {"name": "a"}, "title": "A", "minutes": 1,
+        "apiVersion": "labkit.dev/v1", "kind": "Lab", "metadata": {"name": "a"}, "title": "A", "minutes": 1,
         "objectives": ["Learn **this**"], "cluster": {}, "tasks": [{"id": "a"}], "exam": exam,
     });
     serde_json::from_value(lab).unwrap()

@@ -7,7 +7,6 @@ use crate::student::{Student, play, tiny_lab};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}, network: {}}
-submission: {allow: [fault, heal, wait, fastForward]}
 setup:
   - kubectl: create service clusterip web --tcp=80
   - kubectl: run client --image=busybox -- sh -c 'sleep 15; wget http://early; sleep 20; wget http://web; sleep 9999'

@@ -16,7 +16,6 @@ use crate::tries::continued;
 
 const HANDOUT: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 exam: {labVersion: original, points: 5, questions: [{task: ask, id: members, title: {en: Members}}]}
 tasks:
   - id: put
@@ -81,7 +80,6 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
 
 const ANY_ORDER: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 anyOrder: true
 exam: {labVersion: original, points: 5, questions: [{task: last, id: members, title: {en: Members}}]}
 tasks:
@@ -183,7 +181,7 @@ fn a_page_with_damaged_work_gets_no_new_attempt() {
 
 #[test]
 fn an_exam_warns_once_about_a_verb_that_is_not_allowed() {
-    play(&HANDOUT.replace("[etcdctl]", "[wait]"), None, async |student| {
+    play(&format!("{HANDOUT}submission: {{allow: [wait]}}\n"), None, async |student| {
         student.lab.session().limit_time(ExamAttempt::current(None, 30, now()), now);
         student.put("a", b"v").await;
         let events =

@@ -9,7 +9,6 @@ use crate::student::play;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}, scheduler: {}, nodes: {count: 3}}
-submission: {allow: [create]}
 setup:
   - patch: {kind: Node, name: worker3, patch: {spec: {unschedulable: true}}}
   - apply:
@@ -29,7 +28,7 @@ tasks:
       - id: placed
         title: {en: The pod has a node}
         points: 1
-        resource: {of: {kind: Pod, name: web}}
+        has: {of: {kind: Pod, name: web}}
 ";
 
 #[test]

@@ -11,13 +11,12 @@ use crate::browser::Page;
 use crate::student::{play, tiny_lab};
 
 const LAB: &str = "\
-cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}, network: {}}
-submission: {allow: [create, kubectl, node]}
+cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}, network: {}, unknownImages: standIn}
 setup: [{kubectl: run web --image=nginx}, {wait: 5s}]
 tasks:
   - id: first
     checks:
-      - {id: a, title: A, points: 1, resource: {of: {kind: Pod, name: never}}}
+      - {id: a, title: A, points: 1, has: {of: {kind: Pod, name: never}}}
 ";
 
 /// The commands that run a script on the workstation, on a node and in a container.

@@ -4,7 +4,6 @@ use crate::laptop::Laptop;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}, scheduler: {}, controllerManager: {}, nodes: {count: 1}}
-submission: {allow: [kubectl]}
 tasks:
   - id: guess
     checks:

@@ -10,7 +10,6 @@ use crate::student::{Student, play, tiny_lab};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}}
-submission: {allow: [etcdctl]}
 setup:
   - kubectl: create configmap first-puzzle
 tasks:

@@ -10,7 +10,6 @@ use crate::student::tiny_lab;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl, fault, fastForward]}
 tasks:
   - id: keys
     hints: [One, Two]
@@ -24,7 +23,6 @@ tasks:
 
 const CLUSTER: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}, scheduler: {}, controllerManager: {}, nodes: {count: 1}}
-submission: {allow: [kubectl, node, exec]}
 tasks:
   - id: guess
     checks:
@@ -33,7 +31,6 @@ tasks:
 
 const EXAM: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 exam: {labVersion: original, points: 5}
 tasks:
   - id: put
@@ -86,7 +83,7 @@ fn each_command_that_changes_something_is_one_entry() {
 
 #[test]
 fn undo_passes_over_commands_without_an_effect() {
-    let mut laptop = Laptop::new(&CLUSTER.replace("node, exec", "node, exec, etcdctl"));
+    let mut laptop = Laptop::new(CLUSTER);
     laptop.check(
         "kubectl run web --image=nginx; sleep 30; ssh worker1 ls; ssh worker1 'echo a > f; false'
         ssh worker1 sl; ssh worker1 rm missing; ssh worker1 'echo a > f'; ssh worker1 sed -i s/b/c/ f

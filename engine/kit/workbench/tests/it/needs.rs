@@ -9,7 +9,6 @@ use crate::student::tiny_lab;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 3}}
-submission: {allow: [etcdctl, stop, start, fastForward]}
 tasks:
   - id: stop
     checks:

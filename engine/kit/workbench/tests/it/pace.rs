@@ -11,7 +11,6 @@ use crate::student::tiny_lab;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl, fastForward]}
 tasks:
   - id: first
     checks:
@@ -129,8 +128,7 @@ fn the_reset_of_a_task_takes_back_the_work_that_was_done_ahead_for_it() {
 
 #[test]
 fn the_reset_of_a_task_keeps_the_recovery_from_the_task_before() {
-    let lab =
-        LAB.replace("{members: 1}", "{members: 3}").replace("fastForward]", "fastForward, stop, start]");
+    let lab = LAB.replace("{members: 1}", "{members: 3}");
     let mut laptop = Laptop::new(&lab);
     laptop.pace = TaskPace::Student;
     laptop.check("labkit fault stop etcd3; labkit clock +10s", &[]);

@@ -7,7 +7,6 @@ use crate::student::play;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}, scheduler: {}, nodes: {count: 1}}
-submission: {allow: [create, fault, heal, wait, fastForward]}
 setup:
   - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: nginx}]}}}
 tasks:

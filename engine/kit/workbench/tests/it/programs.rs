@@ -11,7 +11,6 @@ cluster:
   etcd: {members: 1}
   apiServer: {}
   programs: {greeter: {role: controller, for: ConfigMap}}
-submission: {allow: [program]}
 tasks:
   - id: first
     checks: [{id: a, title: A, points: 1, answer: {id: a, equals: '1'}}]

@@ -13,7 +13,6 @@ use crate::tries::live_and_graded_points;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: look
     checks:

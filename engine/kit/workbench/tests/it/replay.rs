@@ -7,9 +7,9 @@ use labkit_screen::Exit::{Failed, Passed};
 
 use crate::student::play;
 
-fn lab(allow: &str, check: &str) -> String {
+fn lab(check: &str) -> String {
     format!(
-        "cluster: {{etcd: {{members: 1}}}}\nsubmission: {{allow: [{allow}]}}\ntasks:\n  - id: one\n    checks:\n      \
+        "cluster: {{etcd: {{members: 1}}}}\ntasks:\n  - id: one\n    checks:\n      \
          - {{id: done, title: {{en: Done}}, points: 2, {check}}}\n"
     )
 }
@@ -18,7 +18,7 @@ const HAS_KEY: &str = "etcd: {keys: [{prefix: a, count: 1}]}";
 
 #[test]
 fn check_reports_points_that_depend_on_a_verb_that_is_not_allowed() {
-    play(&lab("wait", HAS_KEY), None, async |student| {
+    play(&format!("{}submission: {{allow: [wait]}}\n", lab(HAS_KEY)), None, async |student| {
         let screen = &student.screen;
         let lab = &student.lab;
         student.put("other", b"x").await;
@@ -31,7 +31,7 @@ fn check_reports_points_that_depend_on_a_verb_that_is_not_allowed() {
 
 #[test]
 fn check_warns_once_about_a_step_that_does_not_fit_into_the_submission() {
-    play(&lab("etcdctl", HAS_KEY), None, async |student| {
+    play(&lab(HAS_KEY), None, async |student| {
         // Each of these bytes takes four in a file.
         let large = vec![1; 1 << 20];
         for _ in 0..2 {
@@ -47,7 +47,7 @@ fn check_warns_once_about_a_step_that_does_not_fit_into_the_submission() {
 #[test]
 fn a_submission_keeps_its_pauses() {
     let lasted = |check: &str| {
-        play(&lab("etcdctl, fastForward", check), None, async |student| {
+        play(&lab(check), None, async |student| {
             let etcdctl = student.lab.session().cluster().etcd_client("etcdctl");
             let lease = etcdctl.lease_grant(0, 1860).await.unwrap().id;
             etcdctl.put(PutRequest { lease, ..PutRequest::new("leased", "x") }).await.unwrap();
@@ -64,7 +64,7 @@ fn a_submission_keeps_its_pauses() {
 
 #[test]
 fn a_lost_point_comes_with_the_first_step_that_differs() {
-    play(&lab("etcdctl", HAS_KEY), None, async |student| {
+    play(&lab(HAS_KEY), None, async |student| {
         // The replay lacks this lease.
         let cluster = student.lab.session().cluster();
         let lease = cluster.etcd_client("other").lease_grant(0, 600).await.unwrap().id;

@@ -11,7 +11,6 @@ use crate::student::{Student, play};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 3}}
-submission: {allow: [etcdctl, fault]}
 tasks:
   - id: first
     checks:

@@ -4,7 +4,6 @@ use crate::laptop::{Laptop, run};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}}
-submission: {allow: [kubectl, etcdctl]}
 setup:
   - kubectl: create configmap menu
   - kubectl: create configmap prices
@@ -14,7 +13,7 @@ tasks:
     hints: [Look at the menu.]
     checks:
       - {id: rule, title: Keep the key, points: 0, changed: {key: kept, is: 0}}
-      - {id: price, title: Price, points: 1, after: [rule], resource: {of: {kind: ConfigMap, name: prices}, object: {data: {tea: '2'}}}}
+      - {id: price, title: Price, points: 1, after: [rule], has: {of: {kind: ConfigMap, name: prices}, fields: {data: {tea: '2'}}}}
       - {id: opens, title: Opens, points: 1, answer: {equals: {cel: hours.data.opens, objects: {hours: configmap/hours}}}}
 ";
 

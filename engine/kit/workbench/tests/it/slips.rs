@@ -4,7 +4,6 @@ use crate::laptop::Laptop;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 setup: [{etcdctl: put /shop/menu tea}]
 tasks:
   - id: find

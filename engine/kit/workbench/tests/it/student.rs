@@ -122,7 +122,9 @@ const QUIZ_AND_LESSON: &str = "\n{{quiz}}\n\nWhich?\n\n- [ ] red\n- [x] blue\n\n
 
 /// Loads the lab `tiny`. `body` is the end of its lab.yaml.
 pub fn tiny_lab(body: &str) -> LabFolder {
-    let head = "apiVersion: labkit.dev/v1alpha1\n";
+    // Only the earlier format has `allow`.
+    let version = if body.contains("submission: {allow:") { "v1alpha1" } else { "v1" };
+    let head = format!("apiVersion: labkit.dev/{version}\n");
     let tasks = body.lines().filter_map(|line| line.strip_prefix("  - id: "));
     let files = [
         (

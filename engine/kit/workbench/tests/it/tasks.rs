@@ -10,7 +10,6 @@ use crate::student::play;
 
 pub const LAB: &str = "\
 cluster: {etcd: {members: 3}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: count
     checks:
@@ -157,7 +156,6 @@ fn a_score_that_could_not_be_recorded_is_recorded_later() {
 fn a_failed_check_names_its_question_and_hides_messages_that_may_answer_it() {
     let lab = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: all
     hints: [{afterFailed: hinted, en: Read}]

@@ -9,7 +9,6 @@ use crate::student::{Student, play};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: write
     checks: [{id: key, title: The key exists, points: 1, etcd: {keys: [{key: c, value: x}]}}]

@@ -12,7 +12,6 @@ use crate::student::{Student, play};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 variants: {color: {choice: [crimson, magenta]}}
 tasks:
   - id: keep
@@ -85,7 +84,7 @@ fn a_trial_opens_the_same_run_each_time_and_keeps_its_variants_out_of_the_steps(
 
 #[test]
 fn an_exam_and_a_lab_without_trials_refuse() {
-    let head = "cluster: {etcd: {members: 1}}\nsubmission: {allow: [etcdctl]}\n";
+    let head = "cluster: {etcd: {members: 1}}\n";
     let plain =
         "tasks:\n  - id: a\n    checks: [{id: a, title: A, points: 1, answer: {id: a, equals: '1'}}]\n";
     let exam = "exam: {labVersion: original, points: 5, questions: []}\ntasks:\n  - id: a\n";

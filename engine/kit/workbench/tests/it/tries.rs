@@ -12,7 +12,6 @@ use crate::student::{Student, play, tiny_lab};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: guess
     checks:

@@ -18,7 +18,6 @@ use crate::student::tiny_lab;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
-submission: {allow: [etcdctl]}
 tasks:
   - id: only
     hints: [First hint., Second hint.]

@@ -8,7 +8,6 @@ use crate::student::tiny_lab;
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 2}}
-submission: {allow: [etcdctl, fault]}
 tasks:
   - id: first
     checks:

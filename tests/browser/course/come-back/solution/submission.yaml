@@ -1,4 +1,4 @@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: come-back
 steps: [{ kubectl: create deployment web --image=nginx }, { wait: 10s }]

@@ -14,8 +14,7 @@ use serde_json::{Value, json};
 use crate::student::Student;
 
 const CLUSTER: &str = "\
-cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}}
-submission: {allow: [create, patch, delete, fault]}
+cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}, unknownImages: standIn}
 ";
 
 const TASK: &str = "    checks: [{id: a, title: A, points: 1, answer: {id: a, equals: '1'}}]\n";
