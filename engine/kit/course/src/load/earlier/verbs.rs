@@ -2,7 +2,6 @@
 
 use labkit_notation::document::Document;
 use labkit_notation::objects::ObjectRef;
-use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::InternalFields;
@@ -99,7 +98,8 @@ pub(super) fn restore(lab: &mut Value) {
         let Some(Value::Object(original)) = check.shift_remove("convertedFrom") else { continue };
         check.retain(|name, _| !["has", "gone", "pods"].contains(&name.as_str()));
         for (verb, written) in original {
-            let mut fields = json!({"of": ObjectRef::deserialize(&written["of"]).ok()});
+            let object: Option<ObjectRef> = serde_json::from_value(written["of"].clone()).ok();
+            let mut fields = json!({"of": object});
             for name in ["object", "absent", "is", "atLeast", "atMost"] {
                 if let Some(value) = written.get(name).filter(|value| **value != false) {
                     fields[name] = value.clone();
