@@ -169,7 +169,7 @@ fn the_names_of_an_expression_may_stand_beside_it() {
 
 #[test]
 fn any_continues_the_work_of_every_version() {
-    let lab = |digests: &str| edited("{allow:", &format!("{{continues: [{digests}], allow:")).unwrap();
+    let lab = |digests: &str| edited("{forbid:", &format!("{{continues: [{digests}], forbid:")).unwrap();
     assert_eq!(["'7'", "'8'", "any"].map(|digests| lab(digests).continues(7)), [true, false, true]);
 }
 

@@ -256,7 +256,8 @@ fn the_checks_leave_no_trace() {
         let (report, with_checks) = run(mode, &hostile.map(|check| format!("throughout: task, {check}")));
         assert!(report.passed(), "{:#?}", report.tasks);
         assert!(with_checks[0].to_string().contains("echo-"), "the steps reach the service");
-        let (_, without) = run(mode, &["cel: 'true'".to_owned()]);
+        // Like the other checks, `all` lets the cluster react to the last step.
+        let (_, without) = run(mode, &["all: [{cel: 'true'}, {cel: 'true'}]".to_owned()]);
         for (index, part) in
             ["the output of the steps", "the time", "the trace", "the store"].iter().enumerate()
         {

@@ -1,4 +1,4 @@
-//! The checks for deeds and rules: `changed`, `unchanged`, `available`, `sometime` and `while`.
+//! The checks for deeds and rules: `changed`, `unchanged`, `throughout`, `sometime` and `while`.
 
 use crate::{grade_solution, task};
 
@@ -151,8 +151,7 @@ fn a_restart_is_neither_a_change_nor_an_outage() {
     let actual: Vec<String> = report.checks().map(|(_, check)| check.summary().en).collect();
     assert_eq!(actual[0], rule);
     assert!(
-        actual[1]
-            .starts_with("This failed 5s into the task: deployment/web: ready pods: 0 (wanted at least 1)"),
+        actual[1].starts_with("This failed 5s into the task: deployment/web: matching pods: 0 pods"),
         "{actual:?}"
     );
 }

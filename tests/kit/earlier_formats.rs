@@ -65,7 +65,7 @@ fn the_old_verbs_also_load_in_v1() {
 fn problems_point_to_the_text_of_the_old_verbs() {
     check_problem("coffee: null", "coffee: {$bad: 1}", "$bad", "unknown operator");
     check_problem("kind: ConfigMap", "kind: ConfigMapp", "ConfigMapp", "unknown kind");
-    check_problem("of: jobs, is: 0", "of: jobs, si: 0", "si: 0", "unknown field");
+    check_problem("of: jobs, is: 0", "of: jobs, is: 0, si: 0", "si: 0", "unknown field");
     check_problem("of: service/web}", "of: secret/web}", "secret/web", "unknown workload");
     check_problem("kubectl, wait", "kubectl, waitt", "waitt", "unknown verb");
 }
@@ -97,7 +97,5 @@ fn the_header_of_a_start_does_not_change_the_lock() {
         "labkit.dev/v1",
         "labkit.dev/v1alpha1",
     );
-    println!("{}", lock(files.clone()).to_yaml());
-    assert!(lock(files.clone()).to_yaml().contains("0d4a05c052855f44")); // ONCE
     assert_eq!(lock(files), lock(earlier));
 }

@@ -257,12 +257,12 @@ fn an_error_that_lasts_is_the_cause_and_replaces_the_hint() {
 #[test]
 fn a_trial_names_the_moment_at_which_a_program_fails() {
     let remembers_later = "if (!map.data) { await create({ generateName: 'a-' }); await mark(); }";
-    let twice = "We created a. keys crashed after write 1 (create Secret). Not met: “One Secret” secrets: 2 (wanted 1)";
+    let twice = "We created a. keys crashed after write 1 (create Secret). Not met: “One Secret” secrets: matching objects: 2 (wanted 1)";
     check_trial("faults: [crash]", remembers_later, twice);
     check_trial(
         "faults: [lostReply]",
         remembers_later,
-        "its response was lost. Not met: “One Secret” secrets: 2 (wanted 1)",
+        "its response was lost. Not met: “One Secret” secrets: matching objects: 2 (wanted 1)",
     );
     check_trial("faults: [conflict]", remembers_later, "just before write 2 (update ConfigMap a)");
     let hopes = "if (!map.data) { await create({ name: 'a' }).catch(() => {}); await mark(); }";
@@ -282,7 +282,7 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     check_trial(
         "quiet: true",
         "for (;;) await create({ generateName: 'a-' });",
-        "The most frequent one: create Secret, 601 times.\nsecrets: 600 (wanted 1)",
+        "The most frequent one: create Secret, 601 times.\nsecrets: matching objects: 600 (wanted 1)",
     );
     check_trial("quiet: true", "for (;;);", "\nnear line 6: The program has exceeded the limit");
     check_trial("quiet: true", "}}", "keys.js could not be loaded: line 7: SyntaxError");

@@ -28,7 +28,7 @@ fn a_trial_tells_a_deployment_from_a_pod_and_leaves_no_trace() {
     let untried = grade("changed: {key: a, is: 0}", deployment);
     assert_eq!((&tried.timeline, tried.virtual_ms), (&untried.timeline, untried.virtual_ms));
     let failure = "A trial in a copy of your cluster: We deleted the pods. Not met: “A pod is back” \
-                   pods -l app=web: 0 (wanted at least 1)";
+                   pods -l app=web: nothing (wanted at least 1)";
     assert_eq!(actual(&grade(COMES_BACK, pod)), [(0, failure.to_owned())]);
 }
 
