@@ -26,11 +26,6 @@ pub struct Difference {
 }
 
 impl Difference {
-    /// The actual value for the evidence.
-    pub fn actual_text(&self) -> String {
-        self.actual.as_ref().map_or_else(|| "absent".to_owned(), Value::to_string)
-    }
-
     /// The path of the list, if the difference is a missing item.
     pub fn list_path(&self) -> Option<&str> {
         let is_list = self.actual.as_ref().is_some_and(Value::is_array) && !self.expected.is_array();

@@ -6,8 +6,17 @@ use serde_json::json;
 #[track_caller]
 fn check(expected: Value, actual: Value, differences: &[&str]) {
     let found = compare(&expected, &actual).differences;
-    let found: Vec<String> =
-        found.iter().map(|d| format!("{}: {} != {}", d.path, d.expected, d.actual_text())).collect();
+    let found: Vec<String> = found
+        .iter()
+        .map(|d| {
+            format!(
+                "{}: {} != {}",
+                d.path,
+                d.expected,
+                d.actual.as_ref().map_or_else(|| "absent".to_owned(), ToString::to_string)
+            )
+        })
+        .collect();
     assert_eq!(found, differences);
 }
 
