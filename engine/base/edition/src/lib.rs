@@ -30,8 +30,6 @@ pub enum Difference {
     LongerNodeFiles,
     /// A settled cluster sleeps after seconds, instead of after an hour.
     EarlySleep,
-    /// The clock of a live lab stops after a long absence. Earlier absences are shortened when the work is read.
-    LimitedAbsences,
     /// The API server creates the Service `kubernetes` again after its deletion, which takes revisions.
     RestoredKubernetesService,
     /// Controllers look at their objects again when the date jumps.
@@ -65,7 +63,6 @@ impl Difference {
             Difference::Latencies => 2,
             Difference::LongerNodeFiles => 2,
             Difference::EarlySleep => 3,
-            Difference::LimitedAbsences => 3,
             Difference::RestoredKubernetesService => 3,
             Difference::RequeueAfterDateJumps => 3,
             Difference::ExpiryTimeInDateJumps => 3,
