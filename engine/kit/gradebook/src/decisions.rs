@@ -109,7 +109,7 @@ impl Decisions {
 }
 
 /// Returns the id of a question about a piece of work. The members of a team share it.
-pub(crate) fn question_id(lab: &str, doubt: Doubt, graded: &GradedSubmission, roster: &Roster) -> String {
+pub fn question_id(lab: &str, doubt: Doubt, graded: &GradedSubmission, roster: &Roster) -> String {
     let team = graded.source.as_ref().and_then(|source| source.group.as_ref());
     // The instructor can correct the ID of a class's member. A separate file is also graded without the class.
     let member_key = if is_of_class(graded) { roster.member_keys.get(&graded.student) } else { None };

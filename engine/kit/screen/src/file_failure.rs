@@ -41,3 +41,26 @@ pub fn write_failure(message: Text, error: &Error) -> Failure {
 pub fn is_disk_full(error: &Error) -> bool {
     matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn file_errors_are_translated_and_have_a_next_step() {
+        let path = Path::new("/x");
+        let full = cannot_write(path, &ErrorKind::StorageFull.into());
+        assert_eq!(full.message.en, "cannot write /x: no storage space");
+        assert_eq!(
+            full.message.for_language(labkit_text::Language::Ko),
+            "/x: 쓸 수 없습니다: 디스크가 가득 찼습니다"
+        );
+        assert!(full.next.unwrap().en.starts_with("free up space"));
+        let denied = Error::from(ErrorKind::PermissionDenied);
+        assert_eq!(
+            cannot_create(path, &denied).next.unwrap().for_language(labkit_text::Language::Ko),
+            "쓸 수 있는 폴더에서 실행하세요"
+        );
+        assert_eq!(cannot_read(path, &denied).next, None);
+    }
+}

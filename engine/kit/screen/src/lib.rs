@@ -13,6 +13,9 @@ mod file_failure;
 pub mod layout;
 mod screen;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use failure::{Exit, Failure, Outcome};
 pub use file_failure::{cannot_create, cannot_read, cannot_write, is_disk_full, write_failure};
 pub use screen::{Localize, Screen, Style, Terminal};

@@ -44,7 +44,7 @@ pub struct StoredGradebook {
 
 /// Where a gradebook is written.
 #[derive(Clone, Copy)]
-pub(crate) struct Destination<'a> {
+pub struct Destination<'a> {
     pub folder: &'a Path,
     pub output: &'a Output,
     pub sheet: &'a SheetFile,
@@ -301,7 +301,7 @@ impl Gradebook {
 }
 
 /// Returns the tables and the feedback for the platforms that a run may write, relative to its folder.
-pub(crate) fn names_of_imports(labs: &[&str], roster: &Roster) -> Vec<PathBuf> {
+pub fn names_of_imports(labs: &[&str], roster: &Roster) -> Vec<PathBuf> {
     let mut names = Vec::new();
     for (_, platform) in PLATFORMS {
         for lab in labs {

@@ -14,7 +14,7 @@ use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Marking, Remedy, Row
 use crate::result_paths::report_in_course;
 use crate::stored::read_json;
 
-pub(crate) const OVERVIEW: &str = ".overview.json";
+pub const OVERVIEW: &str = ".overview.json";
 
 /// The grades of a class and what needs the instructor's attention, as the class server shows them.
 #[derive(Debug, Default, Serialize, Deserialize)]

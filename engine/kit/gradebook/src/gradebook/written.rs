@@ -47,7 +47,7 @@ pub(crate) struct SavedSheet {
 
 /// The sheet in an output folder, as a run has read it last.
 #[derive(Debug, Clone)]
-pub(crate) struct SheetFile {
+pub struct SheetFile {
     pub file: EditableFile,
     pub saved: SavedSheet,
 }
