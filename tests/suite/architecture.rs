@@ -63,41 +63,32 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("steps", &["run"]),
             ("checks", &["steps", "why"]),
             ("course", &["checks"]),
+            ("built-in", &[]),
+            ("submissions", &["course"]),
             ("replay", &["course"]),
             ("real-cluster", &["replay"]),
             ("live", &["replay", "screen"]),
             ("practice", &["live"]),
             ("commands", &["practice"]),
             ("workbench", &["commands"]),
+            ("local", &["workbench", "built-in", "submissions", "real-cluster"]),
             ("lint", &["live"]),
             ("draft", &["lint"]),
-            ("scenario", &["replay"]),
-            ("operator-trials", &["live"]),
-            ("storage", &["commands"]),
-            ("handout", &["storage"]),
+            ("handout", &["live"]),
             ("book", &["handout"]),
-            ("correction", &["lint"]),
-            ("submissions", &["course"]),
-            ("roster", &["submissions"]),
-            ("grader", &["operator-trials", "handout", "roster", "correction", "real-cluster"]),
-            ("class", &["grader"]),
-            ("built-in", &[]),
-            ("course-files", &["grader", "built-in"]),
-            ("class-client", &["storage"]),
-            ("today", &["workbench", "course-files", "class-client"]),
-            ("daemon", &["workbench", "course-files", "class-client", "real-cluster"]),
-            ("cluster-runs", &["course-files"]),
-            ("etcd-command", &["daemon"]),
+            ("operator-trials", &["live"]),
+            ("gradebook", &["replay", "submissions"]),
+            ("grader", &["gradebook", "operator-trials", "handout", "lint", "real-cluster"]),
+            ("class", &["grader", "practice"]),
         ],
     ),
-    (
-        "",
-        &[
-            ("web", &["workbench"]),
-            ("cli", &["etcd-command", "today", "cluster-runs", "book", "draft", "scenario", "class"]),
-        ],
-    ),
+    ("", &[("web", &["workbench"]), ("cli", &["local", "book", "draft", "class"])]),
 ];
+
+/// The crates of the kit, by who uses them. The others serve everybody.
+const OF_STUDENTS: &[&str] = &["work", "live", "practice", "commands", "workbench", "local"];
+const OF_AUTHORS: &[&str] = &["lint", "draft", "handout", "book"];
+const OF_INSTRUCTORS: &[&str] = &["operator-trials", "gradebook", "grader", "class"];
 
 fn folder(group: &str, name: &str) -> PathBuf {
     repository().join("engine").join(group).join(name)
@@ -173,6 +164,27 @@ fn crates_depend_only_on_what_their_arrows_reach() {
             let ours = used.iter().filter_map(|dependency| dependency.strip_prefix("labkit-"));
             let excess: Vec<&str> = ours.filter(|dependency| !allowed.contains(dependency)).collect();
             assert!(excess.is_empty(), "{name} must not depend on {excess:?}");
+        }
+    }
+}
+
+#[test]
+fn a_students_side_uses_neither_an_authors_nor_an_instructors() {
+    for name in OF_STUDENTS {
+        for used in reachable(name) {
+            assert!(!OF_AUTHORS.contains(&used) && !OF_INSTRUCTORS.contains(&used), "{name} uses {used}");
+        }
+    }
+}
+
+#[test]
+fn the_architecture_page_has_a_line_for_each_crate_of_the_kit() {
+    for language in ["en", "ko"] {
+        let path = repository().join("book/src").join(language).join("contributors/architecture.md");
+        let page = std::fs::read_to_string(path).unwrap();
+        for folder in crates().iter().filter(|path| path.parent().unwrap().ends_with("kit")) {
+            let name = folder.file_name().unwrap().display();
+            assert!(page.contains(&format!("\n| `{name}` | ")), "{language}: {name}");
         }
     }
 }
