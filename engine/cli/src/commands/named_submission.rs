@@ -5,7 +5,7 @@ use std::path::Path;
 use labkit_course::{LabFolder, Submission};
 use labkit_grader::counted_version;
 use labkit_grader::run::Replayer;
-use labkit_live::session::{load_submission, load_submission_in_lab};
+use labkit_live::session::{is_from_newer_release, load_submission, load_submission_in_lab};
 use labkit_local::course_files::{FolderFiles, with_folder};
 use labkit_replay::GradeOptions;
 use labkit_screen::{Failure, Screen};
@@ -35,20 +35,25 @@ pub fn read_submission(
         let message = text!("there is no folder {shown}");
         return Err(Failure::usage(message).next(submission_help()));
     };
-    let first = read_first_form(screen, path, &canonical, replayer);
+    let first = read_first_form(screen, path, &canonical, replayer)?;
     let beside = read_upload(&canonical, &[], lab, Form::ManifestsBesideSubmission);
     // One of the lab's own submissions applies the manifests beside it as its author intends.
     let (FoundWork::Assembled(manifests), None) = (beside, lab_around(&canonical)) else { return first };
-    let points = |submission: &Submission| {
+    let replay = |submission: &Submission| {
         let options =
             GradeOptions { seed: seed_of(submission), skips_timeline: true, ..GradeOptions::default() };
-        replayer.report(submission, &options).map(|report| report.points)
+        replayer.report(submission, &options)
     };
-    let first_points = match &first {
-        Ok(first) => points(&first.submission)?,
-        Err(_) => 0,
-    };
-    if first_points == lab.lab.points_max() || points(&manifests.submission)? <= first_points {
+    let mut first_points = 0;
+    if let Ok(named) = &first {
+        let report = replay(&named.submission)?;
+        // The points of a script, or of a replay that has met a bug, are unknown.
+        if named.submission.script.is_some() || !report.bugs.is_empty() {
+            return first;
+        }
+        first_points = report.points;
+    }
+    if first_points == lab.lab.points_max() || replay(&manifests.submission)?.points <= first_points {
         return first;
     }
     let mut named = NamedSubmission::of_assembled(screen, *manifests);
@@ -68,12 +73,13 @@ impl NamedSubmission {
 }
 
 /// Loads the form of work that the lab takes first. Messages name it by `path`, as the user has typed it.
+/// The inner error is an invalid `submission.yaml`, which earns nothing. After the outer one, the points are unknown.
 fn read_first_form(
     screen: &Screen,
     path: &Path,
     canonical: &Path,
     replayer: &Replayer<'_>,
-) -> Result<NamedSubmission, Failure> {
+) -> Result<Result<NamedSubmission, Failure>, Failure> {
     let lab = replayer.lab();
     let shown = path.display();
     let is_archive = canonical.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
@@ -93,9 +99,11 @@ fn read_first_form(
             if named.submission.steps.is_empty() {
                 return Err(Failure::usage(text!("{shown} has no manifest that can be applied")));
             }
-            return Ok(named);
+            return Ok(Ok(named));
         }
-        FoundWork::Invalid(problem) => return Err(Failure::usage(text!("{shown}: {problem}"))),
+        FoundWork::Invalid(problem) | FoundWork::Unreadable(problem) => {
+            return Err(Failure::usage(text!("{shown}: {problem}")));
+        }
         // A file that the user has named may have any name, and may refer to the files beside it.
         FoundWork::Files(_) | FoundWork::Missing(_) if !is_container => SubmissionFiles::file(canonical),
         FoundWork::Files(all) => SubmissionFiles::only(all),
@@ -116,10 +124,11 @@ fn read_first_form(
     };
     let kept = files.kept(canonical, &[]);
     match read {
-        Ok(submission) => Ok(NamedSubmission::new(submission, kept)),
+        Ok(submission) => Ok(Ok(NamedSubmission::new(submission, kept))),
         Err(problems) => {
             kept.guesses.iter().for_each(|guess| screen.warn(&guess.notice));
-            Err(Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
+            let failure = Failure::diagnostics(with_folder(folder, files.with_found_paths(problems)));
+            if is_from_newer_release(&files) { Err(failure) } else { Ok(Err(failure)) }
         }
     }
 }

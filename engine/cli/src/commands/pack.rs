@@ -82,6 +82,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     let left_out = copy.left_out();
     let files = handout_files(&copy);
     create_files(out, &files)?;
+    copy.guesses.iter().for_each(|notice| screen.warn(notice));
     if arguments.exam {
         for warning in chosen.iter().flat_map(|lab| exam_warnings(lab, &EmbeddedFiles::course())) {
             screen.warn(warning);

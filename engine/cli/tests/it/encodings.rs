@@ -134,3 +134,69 @@ fn a_misread_name_does_not_make_a_student_absent() {
     check(&home, "in.zip", "pending 1 1").out_has(&["their work may be the one that is graded as"]);
     check(&home, "in.zip --decide words/guessed-encoding=as-read", "absent 1 1");
 }
+
+const NUL_NOTICE: &str = "it may be UTF-16 without a byte order mark";
+
+fn utf16_without_mark(text: &str) -> Vec<u8> {
+    utf16(text).split_off(2)
+}
+
+#[test]
+fn a_manifest_in_utf16_without_a_mark_leaves_the_grade_pending() {
+    let home = home_with_lab("rice");
+    let unreadable = utf16_without_mark(&manifest("rice"));
+    home.write("roster.csv", "id\n1\n2\n3\n");
+    home.write("in/1/a.yaml", &unreadable);
+    home.write("in/2/a.yaml", &unreadable);
+    home.write("in/2/b.yaml", manifest("bread"));
+    home.write("in/3/a.yaml", &unreadable);
+    home.write("in/3/b.yaml", manifest("rice"));
+    check(&home, "in", "pending pending 1");
+    assert!(home.read("out/reports/1.json").contains(NUL_NOTICE));
+
+    // The lab changes, so the kept copy is graded again.
+    std::fs::remove_dir_all(home.path().join("in/2")).unwrap();
+    home.write("words/lab.yaml", home.read("words/lab.yaml").replace("rice", "soup"));
+    check(&home, "in", "pending pending pending");
+}
+
+#[test]
+fn a_program_in_utf16_without_a_mark_leaves_the_grade_pending() {
+    let home = Home::new();
+    home.write("in/1/a.js", utf16_without_mark("let a = 1;\n"));
+    let class: Value =
+        serde_json::from_str(&home.run(&["grade", "clean-up-outside", "in", "--format", "json"]).out)
+            .unwrap();
+    let graded = &class["submissions"][0];
+    assert_eq!(graded["outcome"], "unreadable");
+    assert!(graded["problems"].to_string().contains(NUL_NOTICE), "{graded}");
+}
+
+#[test]
+fn a_linked_page_in_a_code_page_is_handed_out() {
+    let home = Home::new();
+    let page = "한국어로 쓴 설명입니다\n";
+    run(&home, "new course mine");
+    let readme = "mine/two-replicas/README.md";
+    home.write(readme, home.read(readme) + "[More](more.md)\n");
+    home.write("mine/two-replicas/more.md", encoded(EUC_KR, page));
+    run(&home, "pack --student --course mine --out handout").err_has(&["more.md is not UTF-8", "EUC-KR"]);
+    assert_eq!(home.read("handout/labs/two-replicas/more.md"), page);
+}
+
+#[test]
+fn the_index_of_a_scenario_may_be_in_a_code_page() {
+    let home = Home::new();
+    let title = "한국어로 쓴 시나리오입니다";
+    let index = serde_json::json!({
+        "title": title,
+        "backend": {"imageid": "kubernetes-kubeadm-1node"},
+        "details": {"steps": [{"title": "One", "text": "one.md", "verify": "one.sh"}]},
+    });
+    home.write("source/index.json", encoded(EUC_KR, &index.to_string()));
+    home.write("source/one.md", "Run it.\n");
+    home.write("source/one.sh", "kubectl get pod web\n");
+    let CommandOutput { out, err, .. } = run(&home, "new lab imported --scenario source");
+    assert!(format!("{out}{err}").contains("index.json is not UTF-8"), "{out}{err}");
+    assert!(home.read("imported/lab.yaml").contains(title));
+}

@@ -216,3 +216,17 @@ fn run_counts_manifests_that_earn_more_than_the_submission_beside_them() {
     let ran = home.run(&["run", "./menu", "--submission", "kim"]).exits_with(0);
     ran.out_has(&["3/3", "the manifests count"]);
 }
+
+#[test]
+fn run_gives_no_points_where_grade_would_stay_pending() {
+    let home = home_with_lab();
+    let submission = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: menu\n";
+    for student in ["newer", "twice"] {
+        home.write(&format!("{student}/app.yaml"), format!("{DEPLOYMENT}---\n{NAMESPACE}"));
+    }
+    home.write("newer/submission.yaml", format!("# madeWith: {{\"labkit\":\"99.0.0\"}}\n{submission}"));
+    home.write("twice/one/submission.yaml", submission);
+    home.write("twice/two/submission.yaml", format!("{submission}steps: []\n"));
+    home.run(&["run", "./menu", "--submission", "newer"]).exits_with(2).err_has(&["99.0.0"]);
+    home.run(&["run", "./menu", "--submission", "twice"]).exits_with(2).err_has(&["two/submission.yaml"]);
+}

@@ -12,8 +12,8 @@ use labkit_course::{
     is_of_solutions, join, merged_definition,
 };
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::{decode, to_yaml};
-use labkit_text::text;
+use labkit_notation::document::{decode_leniently, encoding_notice, to_yaml};
+use labkit_text::{Text, text};
 
 use crate::definition::{Answers, Definition, Handout};
 use crate::error::{HandoutError, read};
@@ -40,6 +40,7 @@ pub(crate) struct CourseCopy<'a> {
     unsearched: Vec<String>,
     /// The files that labs need to run. One that a page links to is replaced by the original.
     needed: BTreeMap<String, Vec<u8>>,
+    guesses: Vec<Text>,
 }
 
 struct CopiedLab {
@@ -58,6 +59,7 @@ pub(crate) struct Copied {
     pub files: MemoryFiles,
     /// The files and folders of the labs that have stayed behind, apart from the solutions.
     pub left_out: Vec<String>,
+    pub guesses: Vec<Text>,
     pub page_filter: PageFilter,
 }
 
@@ -73,6 +75,7 @@ impl<'a> CourseCopy<'a> {
             files: BTreeMap::new(),
             unsearched: Vec::new(),
             needed: BTreeMap::new(),
+            guesses: Vec::new(),
         }
     }
 
@@ -179,7 +182,12 @@ impl<'a> CourseCopy<'a> {
         let mut files = std::mem::take(&mut self.needed);
         files.append(&mut self.files);
         let left_out = self.labs.iter().flat_map(|(folder, lab)| lab.left_out(folder, &files)).collect();
-        Ok(Copied { files: MemoryFiles(files), left_out, page_filter: self.page_filter })
+        Ok(Copied {
+            files: MemoryFiles(files),
+            left_out,
+            guesses: self.guesses,
+            page_filter: self.page_filter,
+        })
     }
 
     /// Hands out the files that a page links to, and cuts the links to all others.
@@ -221,7 +229,9 @@ impl<'a> CourseCopy<'a> {
         let Some(reader) = self.reader_of(path) else { return Ok(false) };
         let bytes = read(self.source, path)?;
         if path.ends_with(".md") {
-            let text = decode(path, &bytes).map_err(|problem| HandoutError::Invalid(vec![problem]))?;
+            let text =
+                decode_leniently(path, &bytes).map_err(|problem| HandoutError::Invalid(vec![problem]))?;
+            self.guesses.extend(encoding_notice(path, &bytes));
             self.add_page(path, &text, reader);
         } else {
             self.files.insert(path.to_owned(), bytes);

@@ -5,7 +5,7 @@ use labkit_course::{
     Availability, Course, CourseSession, Files, LabEntry, LabFolder, LoadedCourse, MemoryFiles, Page,
     load_course, load_pages,
 };
-use labkit_text::Language;
+use labkit_text::{Language, Text};
 
 use crate::copy::{Copied, CourseCopy, folder_of};
 use crate::definition::Handout;
@@ -22,6 +22,8 @@ pub struct StudentCourse {
     languages: Vec<Language>,
     page_filter: PageFilter,
     left_out: Vec<String>,
+    /// Names the linked pages whose encoding was guessed.
+    pub guesses: Vec<Text>,
 }
 
 /// Whether a copy has solutions.
@@ -120,11 +122,11 @@ impl StudentCourse {
 
     /// Fails if students could not start a lab, because it needs a file that has stayed behind.
     fn load(copy: CourseCopy<'_>, whole: &LoadedCourse) -> Result<StudentCourse, HandoutError> {
-        let Copied { files, left_out, page_filter } = copy.finish()?;
+        let Copied { files, left_out, guesses, page_filter } = copy.finish()?;
         let loaded = load_course(&files).map_err(HandoutError::Incomplete)?;
         let pages = load_pages(&files).map_err(HandoutError::Incomplete)?;
         let languages = if loaded.labs.is_empty() { whole.languages() } else { loaded.languages() };
-        Ok(StudentCourse { files, loaded, pages, languages, page_filter, left_out })
+        Ok(StudentCourse { files, loaded, pages, languages, page_filter, left_out, guesses })
     }
 
     /// The content of the course's folder.

@@ -109,7 +109,7 @@ fn files_beside(all: &[Located], main: &Located) -> (BTreeMap<String, String>, V
 }
 
 /// Whether a file is in the language of the main file or is a manifest, and is neither hidden nor an installed package.
-fn is_module_or_manifest(path: &str, main_name: &str) -> bool {
+pub(crate) fn is_module_or_manifest(path: &str, main_name: &str) -> bool {
     if path.split('/').any(|part| part.is_empty() || part.starts_with('.') || part == "site-packages") {
         return false;
     }
@@ -122,9 +122,7 @@ fn read(Located { tree, file, .. }: &Located) -> Result<String, Text> {
     let name = display_path(&file.path);
     let text = match tree.read(&file.at, FILE_BYTES_MAX + 1) {
         Ok(bytes) if bytes.len() as u64 > FILE_BYTES_MAX => Err(text!("the file is larger than 1 MiB")),
-        Ok(bytes) => {
-            decode_leniently(&name, &bytes).map(|decoded| decoded.text).map_err(|problem| problem.message)
-        }
+        Ok(bytes) => decode_leniently(&name, &bytes).map_err(|problem| problem.message),
         Err(error) => Err(unreadable(&error)),
     };
     text.map_err(|problem| text!("{name}: {problem}"))

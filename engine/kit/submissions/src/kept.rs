@@ -37,7 +37,8 @@ pub struct KeptFile {
 impl Kept {
     /// Keeps a single file. `name` is its path in the submission.
     pub fn of_file(name: &str, file: KeptFile) -> Kept {
-        Kept::of(&BTreeMap::from([(name.to_owned(), file)]))
+        let guesses = Vec::from_iter(guesses::of_file(name, &file.content));
+        Kept { guesses, ..Kept::of(&BTreeMap::from([(name.to_owned(), file)])) }
     }
 
     /// Keeps several files. The keys of `files` are their paths in the submission.
@@ -49,7 +50,8 @@ impl Kept {
 
     /// Keeps the files that were read from the upload at a path, with the guesses about their encodings.
     pub(crate) fn of_upload(path: &Path, beside: &[OsString], files: &BTreeMap<String, KeptFile>) -> Kept {
-        Kept { guesses: guesses::of_upload(path, beside, files), ..Kept::of(files) }
+        let contents = files.iter().map(|(name, file)| (name, &file.content));
+        Kept { guesses: guesses::of_upload(path, beside, contents), ..Kept::of(files) }
     }
 
     /// Adds the files of another copy, unless this one has files of their names.

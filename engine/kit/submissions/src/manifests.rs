@@ -7,7 +7,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{Homework, LabFolder};
-use labkit_notation::document::to_text;
+use labkit_notation::document::{encoding_notice, to_text};
 use labkit_notation::manifests::{
     MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, has_manifest_ending, mentions_object, precedence,
 };
@@ -100,7 +100,8 @@ impl FoundManifests {
         }
         let mut notes = upload.misnamed_manifests();
         notes.append(&mut upload.notes);
-        notes.extend(files.iter().filter_map(|file| to_text(file.content.as_ref().ok()?).notice(&file.path)));
+        notes
+            .extend(files.iter().filter_map(|file| encoding_notice(&file.path, file.content.as_ref().ok()?)));
         FoundManifests { files, notes }
     }
 }

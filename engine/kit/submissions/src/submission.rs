@@ -172,7 +172,7 @@ impl Files for SubmissionFiles {
     /// Returns text as UTF-8, because the loader refuses to guess. It reports any other content.
     fn read(&self, path: &str) -> io::Result<Vec<u8>> {
         let bytes = self.read_original(path)?;
-        Ok(decode_leniently(path, &bytes).map_or(bytes, |decoded| decoded.text.into_bytes()))
+        Ok(decode_leniently(path, &bytes).map_or(bytes, String::into_bytes))
     }
 
     fn list(&self, _: &str) -> Vec<String> {

@@ -1,21 +1,19 @@
 //! Decides which form of work an upload has. `labkit grade` and `labkit run` both ask here, so they find the same work.
 
-use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{LabFolder, Submission};
+use labkit_reports::report::{Guess, Stake};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::commands::{FoundCommand, find_command};
 use crate::guesses;
 use crate::kept::{Kept, KeptFile};
-use crate::limits::{FILE_BYTES_MAX, FILES_READ_MAX};
-use crate::located;
 use crate::manifests::{find_beside_submission, find_homework};
 use crate::recognition::SUBMISSION;
-use crate::sources::{find_sources, is_source, student_programs};
+use crate::sources::{find_sources, student_programs};
 use crate::submission::SubmissionFiles;
 
 /// Which of the submitted files are read.
@@ -37,6 +35,8 @@ pub enum FoundWork {
     Files(Vec<SubmissionFiles>),
     /// A program that cannot be used, with the reason.
     Invalid(Text),
+    /// Likewise, but its encoding may be to blame, so the grade is pending.
+    Unreadable(Text),
     /// Nothing of the requested form, with the reason.
     Missing(Text),
 }
@@ -61,8 +61,15 @@ pub fn read_upload(path: &Path, beside: &[OsString], lab: &LabFolder, form: Form
         };
     }
     match find_command(path, beside, lab) {
-        Some(Ok(command)) => return command_work(path, beside, command),
-        Some(Err(problem)) => return FoundWork::Invalid(problem),
+        Some(Ok(command)) => {
+            let files = command.files.iter().map(|(name, text)| {
+                (name.clone(), KeptFile { path: name.into(), content: text.clone().into_bytes() })
+            });
+            let mut kept = Kept::of(&files.collect());
+            kept.guesses = guesses::of_programs(path, beside, lab);
+            return FoundWork::Command(command, kept);
+        }
+        Some(Err(problem)) => return unusable_program(problem, guesses::of_programs(path, beside, lab)),
         None => {}
     }
     match find_sources(path, beside, lab) {
@@ -70,10 +77,10 @@ pub fn read_upload(path: &Path, beside: &[OsString], lab: &LabFolder, form: Form
             let file = KeptFile { path: PathBuf::new(), content: submission.to_yaml().into_bytes() };
             let mut kept = Kept::of_file(SUBMISSION, file);
             kept.paths = student_programs(lab).iter().map(|name| format!("*{name}.js")).collect();
-            kept.guesses = guesses::of_upload(path, beside, &original_files(path, beside, is_source));
+            kept.guesses = guesses::of_programs(path, beside, lab);
             return FoundWork::Assembled(Box::new(Assembled { submission, notes, kept }));
         }
-        Some(Err(problem)) => return FoundWork::Invalid(problem),
+        Some(Err(problem)) => return unusable_program(problem, guesses::of_programs(path, beside, lab)),
         None => {}
     }
     if let Some(homework) = find_homework(path, beside, lab) {
@@ -87,32 +94,9 @@ pub fn manifests_count() -> Text {
     text!("the manifests count, because they earn more than the submission.yaml beside them")
 }
 
-fn command_work(path: &Path, beside: &[OsString], command: FoundCommand) -> FoundWork {
-    let files = command.files.iter().map(|(name, text)| {
-        (name.clone(), KeptFile { path: name.into(), content: text.clone().into_bytes() })
-    });
-    let mut kept = Kept::of(&files.collect());
-    let is_used = |name: &str| {
-        let ending = Path::new(name).extension();
-        command.files.keys().any(|used| Path::new(used).extension() == ending)
-    };
-    kept.guesses = guesses::of_upload(path, beside, &original_files(path, beside, is_used));
-    FoundWork::Command(command, kept)
-}
-
-/// Reads the files of a program as they were submitted. Its copy has only their text.
-fn original_files(
-    path: &Path,
-    beside: &[OsString],
-    is_wanted: impl Fn(&str) -> bool,
-) -> BTreeMap<String, KeptFile> {
-    let all = located::list(path, beside, |_| true);
-    let wanted = all.into_iter().filter(|found| is_wanted(found.file.name())).take(FILES_READ_MAX);
-    let mut files = BTreeMap::new();
-    for found in wanted {
-        if let Ok(content) = found.tree.read(&found.file.at, FILE_BYTES_MAX) {
-            files.insert(found.file.path, KeptFile { path: found.file.at, content });
-        }
+fn unusable_program(problem: Text, guesses: Vec<Guess>) -> FoundWork {
+    match guesses.into_iter().find(|guess| guess.stake == Stake::Work) {
+        Some(guess) => FoundWork::Unreadable(Text::joined(&[guess.notice, problem], "; ")),
+        None => FoundWork::Invalid(problem),
     }
-    files
 }

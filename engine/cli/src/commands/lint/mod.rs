@@ -13,7 +13,7 @@ use labkit_lint::printing::{FreeListing, print_results};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
 use labkit_local::course_files::course_lock::{self, OnChange};
 use labkit_local::course_files::{FolderFiles, SelectedLab, lab_lock, require_submissions};
-use labkit_notation::document::decode_leniently;
+use labkit_notation::document::{decode_leniently, encoding_notice};
 use labkit_replay::GradeOptions;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;
@@ -236,8 +236,8 @@ fn on_all_cores(count: usize, job: &(dyn Fn(usize) + Sync)) {
 fn name_guessed_encodings(screen: &Screen, lab: &SelectedLab) {
     let Some(folder) = lab.authors_folder() else { return };
     for (path, bytes) in files_below(&FolderFiles::new(&folder), "").0 {
-        if let Ok(decoded) = decode_leniently(&path, &bytes)
-            && let Some(notice) = decoded.notice(&folder.join(&path).to_string_lossy())
+        if decode_leniently(&path, &bytes).is_ok()
+            && let Some(notice) = encoding_notice(&folder.join(&path).to_string_lossy(), &bytes)
         {
             screen.warn(notice);
         }

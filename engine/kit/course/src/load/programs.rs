@@ -18,8 +18,7 @@ pub fn decode_source(path: &str, bytes: &[u8]) -> Result<String, Text> {
         return Err(too_large());
     }
     let source = decode_leniently(path, bytes)
-        .map_err(|problem| Text::joined([problem.message].iter().chain(&problem.help), "; "))?
-        .text;
+        .map_err(|problem| Text::joined([problem.message].iter().chain(&problem.help), "; "))?;
     if source.len() > SOURCE_BYTES_MAX { Err(too_large()) } else { Ok(source) }
 }
 

@@ -52,8 +52,8 @@ pub(crate) struct Section {
 impl Scenario {
     /// Reads the folder of a scenario. Reports all files that are missing or outside of it.
     pub fn read(files: &dyn Files) -> Result<Scenario, Vec<Diagnostic>> {
-        let index = read_index(files).map_err(|problem| vec![problem])?;
         let mut reader = Reader::new(files);
+        let index = read_index(&mut reader).map_err(|problem| vec![problem])?;
         let backend = Backend::of_image(&index.backend.image_id, &mut reader);
         let intro = introduction(&index, &mut reader);
         let (tasks, mut closing) = tasks(&index.details.steps, &mut reader);

@@ -3,7 +3,7 @@
 use labkit_course::page::within;
 use labkit_course::{Files, MemoryFiles, join};
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::{decode, decode_leniently};
+use labkit_notation::document::{decode, decode_leniently, encoding_notice};
 use labkit_text::{Text, text};
 
 use crate::scenario::index::{INDEX, Index};
@@ -23,11 +23,12 @@ pub(crate) struct Reader<'a> {
     pub warnings: Vec<Text>,
 }
 
-pub(crate) fn read_index(files: &dyn Files) -> Result<Index, Diagnostic> {
-    let bytes = files.read(INDEX).map_err(|error| {
+pub(crate) fn read_index(reader: &mut Reader<'_>) -> Result<Index, Diagnostic> {
+    let bytes = reader.files.read(INDEX).map_err(|error| {
         Diagnostic::unreadable(INDEX, &error).with_help(text!("name the folder of one scenario"))
     })?;
-    let json = decode(INDEX, &bytes)?;
+    let json = decode_leniently(INDEX, &bytes)?;
+    reader.warnings.extend(encoding_notice(INDEX, &bytes));
     serde_json::from_str(&json).map_err(|error| Diagnostic::of_file(INDEX, Text::plain(error.to_string())))
 }
 
@@ -59,9 +60,9 @@ impl<'a> Reader<'a> {
     /// Returns the path of a page, and its text.
     pub fn page(&mut self, file: &str) -> Option<(String, String)> {
         let (path, bytes) = self.read("", file)?;
-        let decoded = decode_leniently(&path, &bytes).map_err(|problem| self.problems.push(problem)).ok()?;
-        self.warnings.extend(decoded.notice(&path));
-        Some((path, decoded.text))
+        let markdown = decode_leniently(&path, &bytes).map_err(|problem| self.problems.push(problem)).ok()?;
+        self.warnings.extend(encoding_notice(&path, &bytes));
+        Some((path, markdown))
     }
 
     /// Copies a script, and returns its path in the lab.

@@ -8,7 +8,7 @@ use labkit_course::{LabFolder, MemoryFiles, Submission};
 use labkit_handout::practice_lab;
 use labkit_live::grading_digest;
 use labkit_live::session::load_submission;
-use labkit_notation::document::decode;
+use labkit_notation::document::decode_leniently;
 use labkit_replay::{GradeOptions, written_answers};
 use labkit_reports::report::{Outcome, Report};
 use labkit_screen::Failure;
@@ -111,7 +111,7 @@ impl SavedWork {
     /// Reads the history in a file that a student has exported. Returns `None` unless it has one for this lab. Its
     /// receipts are ignored.
     pub fn of_export(file: &[u8], lab: &str) -> Result<Option<SavedWork>, Unreadable> {
-        let Ok(text) = decode(SUBMISSION, file) else { return Ok(None) };
+        let Ok(text) = decode_leniently(SUBMISSION, file) else { return Ok(None) };
         let has_history = file.starts_with(RECORDS_START)
             || serde_json::from_str(&text).is_ok_and(|export: Export| export.history.is_some());
         if !has_history {

@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use labkit_course::{Files, LabFolder, MemoryFiles, Submission};
-use labkit_live::session::{load_submission, newer_release_of};
+use labkit_course::{LabFolder, MemoryFiles, Submission};
+use labkit_live::session::{is_from_newer_release, load_submission};
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::decode;
 use labkit_reports::report::Outcome;
 use labkit_submissions::SubmissionFiles;
 use labkit_submissions::kept::Kept;
@@ -108,6 +107,9 @@ impl Reader<'_> {
                 self.read_submission_file(all.swap_remove(self.request.alternative.min(all.len() - 1)))
             }
             FoundWork::Invalid(problem) => Err(ReadError::Invalid(vec![problem.in_language(self.language)])),
+            FoundWork::Unreadable(problem) => {
+                Err(self.unreadable(&Unreadable { outcome: Outcome::Unreadable, problem }))
+            }
             FoundWork::Missing(why) if self.request.form != Form::Any => Err(ReadError::Absent(why)),
             FoundWork::Missing(why) => Err(self.absent_or_invalid(vec![why.in_language(self.language)])),
         }
@@ -206,11 +208,6 @@ impl Reader<'_> {
 
 pub(super) fn localize(texts: &[Text], language: Language) -> Vec<String> {
     texts.iter().map(|text| text.in_language(language)).collect()
-}
-
-fn is_from_newer_release(files: &dyn Files) -> bool {
-    let Ok(bytes) = files.read(SUBMISSION_FILE) else { return false };
-    decode("", &bytes).is_ok_and(|text| newer_release_of(&text).is_some())
 }
 
 fn unchanged_handout() -> Text {

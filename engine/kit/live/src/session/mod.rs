@@ -71,7 +71,7 @@ pub use next_task::TaskPace;
 pub use picture::NewFrames;
 pub use restore::boot_cluster;
 pub use setback::Setback;
-pub use submission_file::{load_submission, load_submission_in_lab, newer_release_of};
+pub use submission_file::{is_from_newer_release, load_submission, load_submission_in_lab};
 pub use trial::OpenedTrial;
 
 /// A live lab. Clones share the same session.

@@ -64,8 +64,13 @@ fn of_saved_work(text: &str, lab: &Lab) -> Option<Result<Submission, WorkError>>
     Some(journal.map(|journal| journal.snapshot.into_submission(lab, journal.header.student)))
 }
 
-/// Returns the reason if the text of a submitted file needs a newer labkit.
-pub fn newer_release_of(text: &str) -> Option<NewerRelease> {
+/// Whether the submission.yaml among the files needs a newer labkit.
+pub fn is_from_newer_release(files: &dyn Files) -> bool {
+    let Ok(bytes) = files.read("submission.yaml") else { return false };
+    decode("", &bytes).is_ok_and(|text| newer_release_of(&text).is_some())
+}
+
+fn newer_release_of(text: &str) -> Option<NewerRelease> {
     if let Err(newer) = Release::check_file(text.as_bytes()) {
         return Some(newer);
     }

@@ -37,32 +37,48 @@ pub struct Decoded {
     has_errors: bool,
 }
 
-impl Decoded {
-    /// Tells the user of a guess.
-    pub fn notice(&self, file: &str) -> Option<Text> {
-        let encoding = self.guess?;
-        Some(text!("{file} is not UTF-8, so labkit has guessed its encoding: {encoding}"))
+/// Returns `None` for bytes that have a byte order mark or are UTF-8.
+fn guess_encoding(bytes: &[u8]) -> Option<&'static Encoding> {
+    if Encoding::for_bom(bytes).is_some() || str::from_utf8(bytes).is_ok() {
+        return None;
     }
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    Some(detector.guess(None, Utf8Detection::Deny))
 }
 
-/// Decodes bytes. The encoding is guessed unless they have a byte order mark or are UTF-8.
+/// Decodes bytes, and never fails.
 pub fn to_text(bytes: &[u8]) -> Decoded {
-    let mut guess = None;
-    if Encoding::for_bom(bytes).is_none() && str::from_utf8(bytes).is_err() {
-        let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
-        detector.feed(bytes, true);
-        guess = Some(detector.guess(None, Utf8Detection::Deny));
-    }
+    let guess = guess_encoding(bytes);
     let (text, _, has_errors) = guess.unwrap_or(UTF_8).decode(bytes);
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     Decoded { text, guess: guess.map(Encoding::name), has_errors }
 }
 
+/// Tells the user if the encoding of a file is guessed, or may be one that labkit cannot read.
+pub fn encoding_notice(file: &str, bytes: &[u8]) -> Option<Text> {
+    if binary_format(bytes).is_some() {
+        return None;
+    }
+    let decoded = to_text(bytes);
+    if decoded.text.contains('\0') {
+        return Some(text!(
+            "{file} has NUL bytes, so it is not read as text; it may be UTF-16 without a byte order mark"
+        ));
+    }
+    let encoding = decoded.guess?;
+    Some(text!("{file} is not UTF-8, so labkit has guessed its encoding: {encoding}"))
+}
+
+fn binary_format(bytes: &[u8]) -> Option<Text> {
+    BINARY_FORMATS.iter().find(|(start, _)| bytes.starts_with(start)).map(|(_, name)| name())
+}
+
 /// Decodes a text file in any encoding.
-pub fn decode_leniently(file: &str, bytes: &[u8]) -> Result<Decoded, Diagnostic> {
+pub fn decode_leniently(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
     let refuse = |message: Text| Err(Diagnostic::of_file(file, message).with_help(save_as_utf8()));
-    if let Some((_, name)) = BINARY_FORMATS.iter().find(|(start, _)| bytes.starts_with(start)) {
-        return refuse(text!("this is {format}, not a text file", format = name()));
+    if let Some(format) = binary_format(bytes) {
+        return refuse(text!("this is {format}, not a text file"));
     }
     let decoded = to_text(bytes);
     if let Some(at) = decoded.text.find('\0') {
@@ -74,13 +90,13 @@ pub fn decode_leniently(file: &str, bytes: &[u8]) -> Result<Decoded, Diagnostic>
     if decoded.has_errors {
         return refuse(text!("the file has bytes that are invalid in its encoding; it may be truncated"));
     }
-    Ok(decoded)
+    Ok(decoded.text)
 }
 
 /// Decodes a text file that must not be misread, such as a `lab.yaml`. Fails if the encoding would be a guess.
 pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
-    let Decoded { text, guess, .. } = decode_leniently(file, bytes)?;
-    let Some(encoding) = guess else { return Ok(text) };
+    let text = decode_leniently(file, bytes)?;
+    let Some(encoding) = guess_encoding(bytes).map(Encoding::name) else { return Ok(text) };
     let at = text.find(|c: char| !c.is_ascii()).unwrap_or_default();
     let message = text!("the file is not UTF-8; its encoding may be {encoding}");
     Err(Diagnostic::new(file, &text.into(), at..at + 1, message).with_help(save_as_utf8()))

@@ -10,7 +10,7 @@ mod suggest;
 mod tree;
 
 pub use compact::{to_compact_yaml, to_flow_yaml};
-pub use decode::{Decoded, decode, decode_leniently, to_text};
+pub use decode::{Decoded, decode, decode_leniently, encoding_notice, to_text};
 pub use lookalikes::{add_quote_help, with_plain_spaces};
 pub use manifest::parse_manifest;
 pub use scalars::{

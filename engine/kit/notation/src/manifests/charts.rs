@@ -144,7 +144,7 @@ fn files_in(folder: &str, all: &[ManifestFile], notes: &mut Vec<Text>) -> Result
         };
         // A packed subchart and other binary files stay as they are.
         let content = match decode_leniently(file, bytes) {
-            Ok(decoded) if !inside.ends_with(".tgz") => decoded.text.into_bytes(),
+            Ok(text) if !inside.ends_with(".tgz") => text.into_bytes(),
             _ => bytes.clone(),
         };
         files.insert(inside.to_owned(), content);

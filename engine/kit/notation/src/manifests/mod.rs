@@ -234,7 +234,7 @@ impl ManifestFile {
                 &self.path,
                 text!("the file exceeds the limit of 1 MiB per manifest"),
             )),
-            Ok(bytes) => Ok(decode_leniently(&self.path, bytes)?.text),
+            Ok(bytes) => decode_leniently(&self.path, bytes),
             Err(reason) => Err(Diagnostic::of_file(&self.path, reason.clone())),
         }
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::decode_leniently;
+use labkit_notation::document::{decode_leniently, encoding_notice};
 use labkit_text::{Text, text};
 use unicode_normalization::UnicodeNormalization;
 
@@ -53,8 +53,8 @@ impl<'a> Table<'a> {
         if bytes.len() as u64 > TABLE_BYTES_MAX {
             return Err(Diagnostic::of_file(file, text!("the file exceeds the limit of 32 MiB")));
         }
-        let decoded = decode_leniently(file, bytes)?;
-        Ok(Table { file, guess: decoded.notice(file), text: decoded.text.into() })
+        let text = decode_leniently(file, bytes)?.into();
+        Ok(Table { file, text, guess: encoding_notice(file, bytes) })
     }
 
     /// Returns the rows that are not empty, up to one more than the limit.
