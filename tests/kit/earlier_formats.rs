@@ -1,6 +1,6 @@
 //! Tests the conversion of `labkit.dev/v1alpha1` and of the verbs `resource`, `count` and `available`.
 //!
-//! The points and the digests of the sample are those of a build that still had these verbs. Never regenerate them.
+//! The points and the digests of the samples are those of a build that still had these verbs. Never regenerate them.
 
 use labkit_course::{
     BuiltInCourse, LabFolder, Lock, MemoryFiles, Submission, files_below, load_course_file, load_lab,
@@ -33,14 +33,26 @@ fn check_problem(old: &str, new: &str, place: &str, expected: &str) {
     assert!(line[problem.column - 1..].starts_with(place), "column {} of {line}", problem.column);
 }
 
-#[test]
-fn converted_checks_earn_the_same_points() {
-    let lab = sample();
-    let options = GradeOptions { seed: 1, trusted: true, ..GradeOptions::default() };
-    let report = grade(&lab, &lab.solution, &options);
+#[track_caller]
+fn check_points(lab: &LabFolder, seed: u64, expected: &str) {
+    let options = GradeOptions { seed, trusted: true, ..GradeOptions::default() };
+    let report = grade(lab, &lab.solution, &options);
     let lines: Vec<_> =
         report.checks().map(|(task, check)| format!("{task}/{} {}\n", check.id, check.points)).collect();
-    assert_eq!(lines.concat(), include_str!("testdata/earlier/old-verbs/points.txt"));
+    assert_eq!(lines.concat(), expected, "seed {seed}");
+}
+
+#[test]
+fn converted_checks_earn_the_same_points() {
+    check_points(&sample(), 1, include_str!("testdata/earlier/old-verbs/points.txt"));
+}
+
+#[test]
+fn bounds_selectors_and_earlier_steps_earn_the_same_points_in_every_variant() {
+    let lab = crate::lab("../tests/kit/testdata/earlier/old-counts");
+    for seed in 1..=4 {
+        check_points(&lab, seed, include_str!("testdata/earlier/old-counts/points.txt"));
+    }
 }
 
 #[test]

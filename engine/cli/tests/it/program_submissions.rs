@@ -44,6 +44,15 @@ fn an_edit_of_the_solution_runs_only_from_the_folder_of_its_lab() {
     run("imitation/wrong/mine").exits_with(2).err_has(&["cannot read `solution/passwords.js`"]);
 }
 
+/// With another digest, a gradebook would doubt the time of the work, and the decisions about it would lapse.
+#[test]
+fn a_source_file_keeps_the_digest_that_earlier_builds_gave_it() {
+    let (home, _) = with_lab();
+    home.write("class/kim/passwords.js", "// nothing\n");
+    let class = grades(home.run(&["grade", "./keys", "class", "--unsandboxed-programs", "--format", "json"]));
+    assert_eq!(row(&class, "kim")["workDigest"], "61ce5c02d9735cea");
+}
+
 #[test]
 fn a_handout_has_the_skeleton_but_no_other_source() {
     let home = Home::new();

@@ -53,6 +53,9 @@ impl Script {
     /// Divides the steps of a submission among the tasks that the student has begun.
     pub(crate) fn of(lab: Lab, submission: Submission, options: GradeOptions, until: Duration) -> Script {
         let mut steps = steps_by_task(&lab, &submission.steps);
+        if submission.is_for_earlier_version_of(&lab) {
+            steps.entry(0).or_default().splice(0..0, lab.submission.earlier.clone());
+        }
         let played = submission.played.as_ref().map(|played| &played.tasks);
         let begun_count = played.map_or(usize::MAX, Vec::len).min(lab.tasks.len());
         let first_of_sources = first_task_of_sources(&lab, &submission, &options);

@@ -74,7 +74,8 @@ pub fn read_upload(path: &Path, beside: &[OsString], lab: &LabFolder, form: Form
     }
     match find_sources(path, beside, lab) {
         Some(Ok((submission, notes))) => {
-            let file = KeptFile { path: PathBuf::new(), content: submission.to_yaml().into_bytes() };
+            let file =
+                KeptFile { path: PathBuf::new(), content: submission.to_unconverted_yaml().into_bytes() };
             let mut kept = Kept::of_file(SUBMISSION, file);
             kept.paths = student_programs(lab).iter().map(|name| format!("*{name}.js")).collect();
             kept.guesses = guesses::of_programs(path, beside, lab);

@@ -13,7 +13,7 @@ use labkit_run::findings::{Datum, Fact, Finding, about, missing, names, pod_stat
 use labkit_run::state::Run;
 use labkit_run::state::workloads::Workload;
 use labkit_run::{CheckResult, Validator};
-use labkit_text::text;
+use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -37,6 +37,11 @@ with_pod_traits! {
         /// The number of objects that must match. By default, all must match, and there must be one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub count: Option<Amount>,
+        /// Whether a workload stands for the pods that its selector matches, whichever owner they have. Only the loader
+        /// sets it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        #[schemars(skip)]
+        pub by_selector: bool,
     }
 }
 
@@ -123,7 +128,7 @@ impl CheckVerb for Pods {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let workloads = match run.workloads(&self.of) {
+            let workloads = match self.workloads(run) {
                 Ok(workloads) => workloads,
                 Err(error) => return CheckResult::of_outcome(Err(error)),
             };
@@ -150,6 +155,21 @@ impl CheckVerb for Pods {
 }
 
 impl Pods {
+    fn workloads(&self, run: &Run) -> Result<Vec<Workload>, Text> {
+        let mut workloads = run.workloads(&self.of)?;
+        if self.by_selector
+            && let [Workload { object, pods }] = workloads.as_mut_slice()
+            && let Some(selector) = object.workload().selector
+        {
+            let namespace = self.of.namespace.clone();
+            *pods = run.pods(&ObjectRef { kind: "Pod".to_owned(), namespace, ..ObjectRef::default() })?;
+            pods.retain(|pod| {
+                pod.is_selected_by(Some(selector)) && pod.json["metadata"]["ownerReferences"].is_array()
+            });
+        }
+        Ok(workloads)
+    }
+
     /// Returns a finding unless the right number of the pods have the state and the traits.
     fn problem(&self, workloads: &[Workload], pods: Vec<ObservedPod>, run: &Run) -> Option<Finding> {
         let pods =
@@ -195,7 +215,8 @@ impl Pods {
 
     /// Says how many pods match, and names them.
     fn count_finding(&self, amount: Amount, matching: &[ObservedPod]) -> Finding {
-        let mut conditions = json!(Pods { of: ObjectRef::default(), count: None, ..self.clone() });
+        let mut conditions =
+            json!(Pods { of: ObjectRef::default(), count: None, by_selector: false, ..self.clone() });
         self.traits().write_names(&mut conditions);
         let wanted =
             if conditions == json!({}) { amount.wanted() } else { like(&amount.wanted(), &conditions) };

@@ -2,6 +2,7 @@
 
 use labkit_steps::Step;
 
+use super::V1_ALPHA_1;
 use crate::lab::Lab;
 use crate::submission::Submission;
 
@@ -13,8 +14,6 @@ const RETIRED: [&str; 8] =
 pub(in crate::load) fn convert_submission(mut submission: Submission, lab: &Lab) -> Submission {
     if let Some(played) = &mut submission.played {
         played.edition = played.edition.with_marks(&mut played.winners);
-    } else if is_for_earlier_version(&submission, lab) {
-        submission.steps.splice(0..0, lab.submission.earlier.clone());
     }
     for equivalent in &mut submission.equivalent {
         equivalent.mutants.retain(|name| !is_retired(name, lab));
@@ -22,14 +21,23 @@ pub(in crate::load) fn convert_submission(mut submission: Submission, lab: &Lab)
     submission
 }
 
-/// Whether a submission without `played` is for the version of the lab that ran the steps of `submission.earlier` itself.
-/// It either has `observed` values from `labkit submit`, or refers to a fault of those steps.
-fn is_for_earlier_version(submission: &Submission, lab: &Lab) -> bool {
-    let own_faults = fault_ids(&submission.steps);
-    let needs = |fault: &&str| {
-        !own_faults.contains(fault) && submission.steps.iter().any(|step| step.reads("faults", fault))
-    };
-    !submission.observed.is_empty() || fault_ids(&lab.submission.earlier).iter().any(needs)
+impl Submission {
+    /// Formats the submission with its earlier header, because a gradebook knows the work by the digest of that text.
+    pub fn to_unconverted_yaml(&self) -> String {
+        self.to_yaml().replacen("labkit.dev/v1", V1_ALPHA_1, 1)
+    }
+
+    /// Whether this is for the version of the lab that ran the steps of `submission.earlier` itself. The replay adds them,
+    /// because they depend on the student's variants.
+    pub fn is_for_earlier_version_of(&self, lab: &Lab) -> bool {
+        let own_faults = fault_ids(&self.steps);
+        let needs = |fault: &&str| {
+            !own_faults.contains(fault) && self.steps.iter().any(|step| step.reads("faults", fault))
+        };
+        // Only `labkit submit` writes `observed`.
+        self.played.is_none()
+            && (!self.observed.is_empty() || fault_ids(&lab.submission.earlier).iter().any(needs))
+    }
 }
 
 fn fault_ids(steps: &[Step]) -> Vec<&str> {

@@ -2,6 +2,7 @@
 
 use labkit_notation::document::Document;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::bounds::within;
 use serde_json::{Map, Value, json};
 
 use super::InternalFields;
@@ -39,6 +40,9 @@ pub(super) fn convert(content: &mut Value, pointer: &str, internal: &mut Interna
         if written.contains_key("object") {
             internal.push(&format!("{pointer}/has"), "countsValues", true);
         }
+        if old == "available" {
+            internal.push(&format!("{pointer}/pods"), "bySelector", true);
+        }
     }
 }
 
@@ -58,13 +62,16 @@ fn resource(mut fields: Map<String, Value>) -> (&'static str, Value) {
     ("has", fields.into())
 }
 
+/// Bounds that contradict each other become a minimum that no cluster reaches, because `has` refuses them.
 fn count(mut fields: Map<String, Value>) -> (&'static str, Value) {
+    let [is, least, most] = ["is", "atLeast", "atMost"].map(|name| fields.get(name).and_then(Value::as_u64));
+    let can_hold = within(is.or(least).unwrap_or(0), is, least, most);
     let mut range = Map::new();
     for bound in ["atLeast", "atMost"] {
         range.extend(fields.shift_remove_entry(bound));
     }
     let amount = fields.shift_remove("is").unwrap_or(range.into());
-    fields.insert("count".to_owned(), amount);
+    fields.insert("count".to_owned(), if can_hold { amount } else { json!({"atLeast": u32::MAX}) });
     ("has", fields.into())
 }
 
