@@ -5,7 +5,7 @@ use k8s_openapi::api::core::v1::{ContainerStatus, Event};
 use labkit_cluster::client::Decode;
 use labkit_cluster::node::PodContainer;
 use labkit_notation::objects::ObjectRef;
-use labkit_objects::{containers_in, last_exit_code};
+use labkit_objects::last_exit_code;
 use labkit_run::state::{Run, objects_of};
 use labkit_text::{Text, text};
 
@@ -22,7 +22,8 @@ pub(crate) async fn reported_cause(run: &Run, stuck: &ObjectRef) -> Option<Text>
 
 async fn failed_container(run: &Run, stuck: &ObjectRef) -> Option<Text> {
     let pod = run.pods(stuck).ok()?.into_iter().next()?;
-    let mut statuses = containers_in(pod.spec()).filter_map(|(container, _)| pod.status_of(container));
+    let mut statuses =
+        pod.status().init_container_statuses.iter().chain(&pod.status().container_statuses).flatten();
     let (status, code) = statuses.find_map(|status| failure_code(status).map(|code| (status, code)))?;
     let has_ended = status.state.as_ref().is_some_and(|state| state.terminated.is_some());
     let node = pod.spec().node_name.clone()?;

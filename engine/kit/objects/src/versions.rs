@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_api::json::Json;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use crate::path::FieldPath;
 
@@ -34,14 +33,14 @@ impl<'a> Versions<'a> {
 
     /// Returns the fields of `after` in their order, and then those that only `before` has.
     pub fn fields(&self) -> Vec<Versions<'a>> {
-        let mut entries = self.after.entries();
-        entries.extend(self.before.entries().into_iter().filter(|(key, _)| self.after.get(key).is_none()));
-        let field = |(key, _): (&str, _)| Versions {
+        let keys_of = |value: &'a Value| value.as_object().into_iter().flat_map(Map::keys);
+        let removed = keys_of(self.before).filter(|key| self.after.get(key.as_str()).is_none());
+        let field = |key: &String| Versions {
             path: self.path.field(key),
             before: &self.before[key],
             after: &self.after[key],
         };
-        entries.into_iter().map(field).collect()
+        keys_of(self.after).chain(removed).map(field).collect()
     }
 
     /// Returns the innermost values that differ, with the keys in alphabetical order.
@@ -117,6 +116,14 @@ mod tests {
         let differences = Versions::new(&before, &after).differences(pairing);
         let show = |Versions { path, before, after }| format!("{path}: {before} > {after}");
         assert_eq!(Vec::from_iter(differences.into_iter().map(show)), expected);
+    }
+
+    #[test]
+    fn fields_keep_their_order() {
+        let before = json!({"data": 1, "spec": 1});
+        let after = json!({"spec": 2, "metadata": 2});
+        let fields = Versions::new(&before, &after).fields();
+        assert_eq!(Vec::from_iter(fields.iter().map(|field| field.path.key())), ["spec", "metadata", "data"]);
     }
 
     #[test]

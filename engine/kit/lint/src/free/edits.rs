@@ -72,6 +72,8 @@ fn is_given(node: &Versions<'_>) -> bool {
 /// The fields, including those that the solution has removed, or the items.
 fn children<'a>(node: &Versions<'a>) -> Vec<Versions<'a>> {
     let mut children = if node.after.is_object() { node.fields() } else { Vec::new() };
+    // Sort the fields, so that the order in a manifest does not decide which edits are tried first.
+    children.sort_by_key(|field| (field.after.is_null(), field.path.clone()));
     let earlier = node.before.items();
     for (index, item) in node.after.items().iter().enumerate() {
         let same = earlier.iter().find(|old| *old == item);
