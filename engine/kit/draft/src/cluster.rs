@@ -3,12 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Service};
 use labkit_api::json::Json;
 use labkit_api::patch::merge_patch;
 use labkit_cluster::node::{Catalogue, ImageName};
-use labkit_objects::containers_in;
+use labkit_objects::kinds::{Claim, Service, StatefulSet};
+use labkit_objects::{OrEmpty, containers_in, node_affinity};
 use serde_json::{Value, json};
 
 use crate::objects::{Object, Origin};
@@ -91,7 +90,7 @@ pub(crate) enum Usage {
 pub(crate) fn for_lab(chosen: Option<&Value>, objects: &[Object], usage: Usage) -> Value {
     let mut cluster = chosen.map_or_else(|| smallest(objects, usage), as_mapping);
     let chooses_images =
-        objects.iter().any(|object| object.origin == Origin::Created && object.pod.is_some());
+        objects.iter().any(|object| object.origin == Origin::Created && object.pod_spec().is_some());
     let present: BTreeSet<String> =
         objects.iter().flat_map(|object| unknown_images(&object.manifest)).collect();
     if (chooses_images || !present.is_empty())
@@ -124,9 +123,8 @@ fn smallest(objects: &[Object], usage: Usage) -> Value {
     if usage == Usage::Homework {
         cluster["preset"] = json!("local");
     }
-    let services = objects.iter().filter(|object| object.kind == "Service");
-    let mut types = services.filter_map(|service| service.typed::<Service>()?.spec?.type_);
-    if !has_local_preset(&cluster) && types.any(|service_type| service_type == "LoadBalancer") {
+    let mut services = objects.iter().filter_map(|object| object.stored.typed::<Service>());
+    if !has_local_preset(&cluster) && services.any(|service| service.has_type("LoadBalancer")) {
         merge_patch(&mut cluster, &load_balancers());
     }
     if objects.iter().any(needs_control_plane_node) {
@@ -137,11 +135,8 @@ fn smallest(objects: &[Object], usage: Usage) -> Value {
 
 fn needs_control_plane_node(object: &Object) -> bool {
     let Some(spec) = object.pod_spec() else { return false };
-    let affinity = spec.affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref());
-    let required =
-        affinity.and_then(|nodes| nodes.required_during_scheduling_ignored_during_execution.as_ref());
-    let terms = required.into_iter().flat_map(|selector| &selector.node_selector_terms);
-    let mut keys: Vec<&String> = terms
+    let mut keys: Vec<&String> = node_affinity(spec)
+        .iter()
         .flat_map(|term| term.match_expressions.iter().flatten())
         .map(|expression| &expression.key)
         .collect();
@@ -157,17 +152,14 @@ pub(crate) fn missing_storage_classes(objects: &[Object]) -> Vec<Value> {
     }
     let mut claims = Vec::new();
     for object in objects {
-        match object.kind.as_str() {
-            "PersistentVolumeClaim" => claims.extend(object.typed::<PersistentVolumeClaim>()),
-            "StatefulSet" => {
-                let Some(stateful_set) = object.typed::<StatefulSet>() else { continue };
-                claims.extend(stateful_set.spec.volume_claim_templates.into_iter().flatten());
-            }
-            _ => {}
+        if let Some(claim) = object.stored.typed::<Claim>() {
+            claims.push(&claim.resource);
+        } else if let Some(stateful_set) = object.stored.typed::<StatefulSet>() {
+            claims.extend(stateful_set.spec().volume_claim_templates.or_empty());
         }
     }
     let mut names: BTreeSet<String> =
-        claims.into_iter().filter_map(|claim| claim.spec?.storage_class_name).collect();
+        claims.into_iter().filter_map(|claim| claim.spec.as_ref()?.storage_class_name.clone()).collect();
     names.retain(|name| !name.is_empty() && name != DEFAULT_CLASS);
     names.iter().map(|name| storage_class(name)).collect()
 }

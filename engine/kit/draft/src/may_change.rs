@@ -1,8 +1,6 @@
 //! The objects of the lab that a task lets a student change.
 
-use k8s_openapi::api::rbac::v1::RoleRef;
 use labkit_lint::effect::{Effect, is_same, kubectl_name};
-use serde::Deserialize;
 use serde_json::Value;
 
 use crate::goals::{routes_to, uses};
@@ -25,7 +23,7 @@ pub(crate) fn of(effect: &Effect, objects: &[Object]) -> Option<Vec<String>> {
             Origin::Created => uses(object, other),
         };
         if objects.iter().any(is_linked) || was_changed_back(object, effect) {
-            names.push(kubectl_name(&object.stored));
+            names.push(kubectl_name(&object.stored.json));
         }
     }
     Some(names)
@@ -34,13 +32,12 @@ pub(crate) fn of(effect: &Effect, objects: &[Object]) -> Option<Vec<String>> {
 /// After a rollback, an object has its old values, but a new generation.
 fn was_changed_back(object: &Object, effect: &Effect) -> bool {
     let generation = |stored: &Value| stored.pointer("/metadata/generation").and_then(Value::as_i64);
-    let before = effect.before.iter().find(|earlier| is_same(earlier, &object.stored));
-    before.is_some_and(|before| generation(before) != generation(&object.stored))
+    let before = effect.before.iter().find(|earlier| is_same(earlier, &object.stored.json));
+    before.is_some_and(|before| generation(before) != generation(&object.stored.json))
 }
 
 fn refers_to(object: &Object, other: &Object) -> bool {
-    let role = object.stored.get("roleRef").and_then(|role| RoleRef::deserialize(role).ok());
-    role.is_some_and(|role| role.kind == other.kind && role.name == other.name)
+    object.stored.binding().is_some_and(|(role, _)| role.kind == other.kind && role.name == other.name)
         || object.selects(other)
         || routes_to(object, other)
         || uses(object, other)

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec};
+use k8s_openapi::api::core::v1::{Container, PodSpec};
 use labkit_api::json::Json;
 use labkit_api::selector::LabelSelector;
-use labkit_cluster::client::Decode;
-use labkit_lint::effect::workloads::{is_behind, pod_pointer};
+use labkit_lint::effect::workloads::{is_behind, keeps_running, pod_pointer};
 use labkit_lint::effect::{
-    Effect, api_version_of, is_same, kind_of, kubectl_name, restore_fields, without_defaults, written,
+    Effect, is_same, kind_of, kubectl_name, restore_fields, without_defaults, written,
 };
 use labkit_notation::objects::{ObjectRef, built_in_kind, is_built_in};
 use serde_json::{Value, json};
@@ -30,7 +29,7 @@ pub(crate) struct Object {
     pub namespace: String,
     /// What the author has written. For a new object, this has no default that the author has not stated.
     pub manifest: Value,
-    pub stored: Value,
+    pub stored: labkit_objects::Object,
     pub origin: Origin,
     /// Whether checks find the object with `some`, so that students can choose its name.
     pub has_alias: bool,
@@ -38,8 +37,6 @@ pub(crate) struct Object {
     pub has_free_namespace: bool,
     /// Whether only its structure is required, and the checks of its values are optional.
     pub has_free_values: bool,
-    /// The pod, or the template of the pods.
-    pub pod: Option<PodTemplateSpec>,
 }
 
 /// What the solution of a task does to an object.
@@ -77,7 +74,6 @@ pub(crate) fn of_effect(
             Some(change) => (Origin::Changed(change.before.clone()), change.after.clone()),
         };
         let kind = ObjectRef::of(stored).kind;
-        let pod = pod_pointer(stored).and_then(|pointer| stored.pointer(pointer));
         // Checks find a namespace through its objects, and Kubernetes dictates the name of a definition.
         let has_alias = origin == Origin::Created
             && naming == Naming::Student
@@ -96,12 +92,11 @@ pub(crate) fn of_effect(
             name: stored.name().to_owned(),
             namespace: stored.namespace().to_owned(),
             manifest,
-            stored: stored.clone(),
+            stored: labkit_objects::Object::of_json(stored.clone()),
             origin,
-            pod: pod.and_then(|pod| PodTemplateSpec::from_value(pod).ok()),
         });
     }
-    objects.sort_by_key(|object| labkit_notation::manifests::stage(&object.stored));
+    objects.sort_by_key(|object| labkit_notation::manifests::stage(&object.stored.json));
     assign_ids(&mut objects);
     objects
 }
@@ -157,10 +152,6 @@ pub(crate) fn solution_names(objects: &[Object]) -> BTreeMap<String, Value> {
 }
 
 impl Object {
-    pub fn typed<T: Decode>(&self) -> Option<T> {
-        T::from_value(&self.stored).ok()
-    }
-
     pub fn is_visible_in(&self, namespace: &str) -> bool {
         self.namespace.is_empty() || self.namespace == namespace
     }
@@ -185,14 +176,16 @@ impl Object {
 
     fn by_name(&self) -> Value {
         match self.custom_version() {
-            Some(version) => json!(ObjectRef { api_version: Some(version), ..ObjectRef::of(&self.stored) }),
-            None => json!(kubectl_name(&self.stored)),
+            Some(version) => {
+                json!(ObjectRef { api_version: Some(version), ..ObjectRef::of(&self.stored.json) })
+            }
+            None => json!(kubectl_name(&self.stored.json)),
         }
     }
 
     /// The objects that the alias selects from: `deployment -A`.
     pub fn selection(&self) -> Value {
-        let mut objects = ObjectRef { name: None, ..ObjectRef::of(&self.stored) };
+        let mut objects = ObjectRef { name: None, ..ObjectRef::of(&self.stored.json) };
         if self.has_free_namespace {
             objects.namespace = None;
             objects.all_namespaces = true;
@@ -205,12 +198,14 @@ impl Object {
 
     /// A lab can name a kind that students define only with its version.
     fn custom_version(&self) -> Option<String> {
-        let version = api_version_of(&self.stored);
+        let version = &self.stored.api_version;
         (!is_built_in(version)).then(|| version.to_owned())
     }
 
+    /// Returns `None` for a ReplicationController too, because checks cannot name its pods.
     pub fn pod_spec(&self) -> Option<&PodSpec> {
-        self.pod.as_ref()?.spec.as_ref()
+        pod_pointer(&self.stored.json)?;
+        self.stored.pod_spec()
     }
 
     pub fn containers(&self) -> &[Container] {
@@ -219,14 +214,12 @@ impl Object {
 
     /// Whether the object has pods that are meant to keep running.
     pub fn keeps_running(&self) -> bool {
-        self.pod.is_some() && !matches!(self.kind.as_str(), "Job" | "CronJob")
+        keeps_running(&self.stored.json)
     }
 
     /// Whether the object has pods with labels that match.
     pub fn has_pods_for(&self, selector: &LabelSelector) -> bool {
-        let Some(pod) = &self.pod else { return false };
-        let labels = pod.metadata.as_ref().and_then(|metadata| metadata.labels.clone());
-        selector.matches(&labels.unwrap_or_default())
+        self.pod_spec().is_some() && selector.matches(self.stored.pod_labels().unwrap_or(&BTreeMap::new()))
     }
 
     /// Whether the object is a Service for the pods of a workload.

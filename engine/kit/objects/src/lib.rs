@@ -32,7 +32,7 @@ pub use object::{Condition, Kind, Object, Typed};
 pub use objects::{Objects, as_selector};
 pub use optional::{OrEmpty, amount_in, date};
 pub use path::FieldPath;
-pub use pod::{ContainerRole, containers_in, last_exit_code, volume_type};
+pub use pod::{ContainerRole, containers_in, last_exit_code, node_affinity, volume_type};
 pub use references::{CLAIM, CONFIG_MAP, Reference, SECRET};
 pub use versions::{Pairing, Versions};
 pub use workload::{Rollout, Workload};

@@ -74,14 +74,14 @@ impl Pod {
             (end.exit_code != 0).then_some((status.name.as_str(), end))
         })
     }
+}
 
-    /// Returns the terms of which a node must match one.
-    pub fn node_affinity(&self) -> &[core::NodeSelectorTerm] {
-        let affinity = self.spec().affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref());
-        let required = affinity
-            .and_then(|affinity| affinity.required_during_scheduling_ignored_during_execution.as_ref());
-        required.map_or(&[], |required| &required.node_selector_terms)
-    }
+/// Returns the terms of which a node must match one.
+pub fn node_affinity(spec: &core::PodSpec) -> &[core::NodeSelectorTerm] {
+    let affinity = spec.affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref());
+    let required =
+        affinity.and_then(|affinity| affinity.required_during_scheduling_ignored_during_execution.as_ref());
+    required.map_or(&[], |required| &required.node_selector_terms)
 }
 
 /// Returns the containers of a pod or a template in the order of their start.

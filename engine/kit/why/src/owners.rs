@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use labkit_cluster::controllers::exclusion;
-use labkit_objects::kinds::{DaemonSet, Job, Node, Pod};
-use labkit_objects::{Id, Object, OrEmpty};
+use labkit_objects::kinds::{DaemonSet, Job, Node};
+use labkit_objects::{Id, Object, OrEmpty, node_affinity};
 use labkit_text::{Text, text};
 
 use crate::Inquiry;
@@ -195,6 +195,6 @@ impl OwnedWrite<'_> {
 
 /// Returns the node of a DaemonSet's pod, which its affinity names from the start.
 fn node_of(change: &Change) -> Option<&String> {
-    let term = change.pod().map(Pod::node_affinity)?.first()?;
+    let term = node_affinity(change.pod()?.spec()).first()?;
     term.match_fields.or_empty().first()?.values.or_empty().first()
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_api::json::controller_of;
 use labkit_notation::objects::ObjectRef;
 use labkit_objects::Versions;
 use labkit_run::findings::{Datum, Fact, Finding, about, field_fact};
@@ -249,9 +250,7 @@ fn is_compared(path: &str) -> bool {
 
 /// Whether a controller, a kubelet or the API server maintains the object.
 fn is_managed(object: &Value) -> bool {
-    let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
-    matches!(object["kind"].as_str(), Some("Endpoints" | "IPAddress"))
-        || owners.any(|owner| owner["controller"] == true)
+    matches!(object["kind"].as_str(), Some("Endpoints" | "IPAddress")) || controller_of(object).is_some()
 }
 
 /// Removes the taints that the control plane sets on a node, such as `node.kubernetes.io/not-ready`.

@@ -78,7 +78,7 @@ fn optional_goals(builder: &PatternBuilder<'_>) -> Vec<Goal> {
     let object = builder.object.title();
     let mut goals = Vec::new();
     for (topic, parts) in &builder.optional {
-        let Some(pattern) = pattern_of_parts(&builder.object.stored, "", parts) else { continue };
+        let Some(pattern) = pattern_of_parts(&builder.object.stored.json, "", parts) else { continue };
         let (aspect, title) = match topic {
             Topic::Keys(field) => {
                 (format!("has-{field}-keys"), text!("{object} has the required keys in {field}"))
@@ -156,7 +156,7 @@ fn needed_by_outcomes(
     let trial = task.trial(outcomes)?;
     let passed_with = |manifest: &Value| {
         let steps = task.effect.steps(|change| {
-            Some(if is_same(change.object(), &object.stored) { manifest } else { &change.after })
+            Some(if is_same(change.object(), &object.stored.json) { manifest } else { &change.after })
         });
         trial.run(steps).passed
     };

@@ -1,14 +1,9 @@
 //! Proposes goals for the state of objects at the end of a task: running workloads, finished Jobs, deleted objects.
 
-use k8s_openapi::api::apps::v1::ReplicaSet;
-use k8s_openapi::api::batch::v1::Job;
-use k8s_openapi::api::core::v1::{Node, PersistentVolumeClaim};
-use k8s_openapi::api::policy::v1::PodDisruptionBudget;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::json::Json;
-use labkit_cluster::client::Decode;
 use labkit_lint::effect::{Change, Effect, is_same, kubectl_name};
 use labkit_notation::objects::ObjectRef;
+use labkit_objects::kinds::{Budget, Claim, Job, Node};
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -51,7 +46,10 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
 /// Makes the goal for a bare pod optional if no other goal involves the pod. Beside a workload, it is probably a client
 /// for trying things out.
 pub(super) fn make_helper_pods_optional(goals: &mut [Goal], objects: &[Object]) {
-    if !objects.iter().any(|object| object.pod.is_some() && object.kind != "Pod" && object.has_free_values) {
+    if !objects
+        .iter()
+        .any(|object| object.pod_spec().is_some() && object.kind != "Pod" && object.has_free_values)
+    {
         return;
     }
     for pod in objects.iter().filter(|object| object.kind == "Pod" && object.has_free_values) {
@@ -90,7 +88,7 @@ fn end_of_job(job: &Object) -> Vec<Goal> {
     let object = job.title();
     let completes = json!({"condition": {"of": job.reference(), "type": "Complete"}});
     let mut goals = vec![Goal::new(job, "completes", text!("{object} completes"), completes)];
-    if job.typed::<Job>().and_then(|job| job.status?.failed).is_some() {
+    if job.stored.typed::<Job>().is_some_and(|job| job.status().failed.is_some()) {
         let fails = json!({"eventually": "5m", "condition": {"of": job.reference(), "type": "Failed"}});
         goals.push(Goal::new(job, "fails", text!("{object} fails"), fails));
     }
@@ -99,11 +97,7 @@ fn end_of_job(job: &Object) -> Vec<Goal> {
 
 /// Proposes that a Job was started by hand from a CronJob.
 fn started_job(cron_job: &Object, effect: &Effect) -> Option<Goal> {
-    let is_manual = |metadata: &ObjectMeta| {
-        metadata.annotations.as_ref().is_some_and(|annotations| annotations.contains_key(INSTANTIATE))
-    };
-    let mut jobs = created::<Job>(effect, "Job");
-    if !jobs.any(|job| is_manual(&job.metadata) && is_owned_by(&job.metadata, cron_job)) {
+    if !created_by(cron_job, effect).any(|job| job.annotation(INSTANTIATE).is_some()) {
         return None;
     }
     let owners = json!([{"name": cron_job.name_in_checks()}]);
@@ -119,11 +113,10 @@ fn started_job(cron_job: &Object, effect: &Effect) -> Option<Goal> {
 /// Proposes that a Deployment has had other images before its present ones. Only its ReplicaSets show them.
 fn rollback(deployment: &Object, effect: &Effect) -> Vec<Goal> {
     let mut goals = Vec::new();
-    let revisions = created::<ReplicaSet>(effect, "ReplicaSet");
-    for revision in revisions.filter(|revision| is_owned_by(&revision.metadata, deployment)) {
-        let Some(pod_spec) = revision.spec.template.and_then(|template| template.spec) else { continue };
-        for image in pod_spec.containers.into_iter().filter_map(|container| container.image) {
-            if deployment.containers().iter().any(|container| container.image.as_ref() == Some(&image)) {
+    for revision in created_by(deployment, effect).filter(|owned| owned.id.kind == "ReplicaSet") {
+        let Some(pod_spec) = revision.pod_spec() else { continue };
+        for image in pod_spec.containers.iter().filter_map(|container| container.image.as_ref()) {
+            if deployment.containers().iter().any(|container| container.image.as_ref() == Some(image)) {
                 continue;
             }
             let has = json!({
@@ -145,7 +138,7 @@ fn rollback(deployment: &Object, effect: &Effect) -> Vec<Goal> {
 
 /// Proposes that the pods of each workload have left a cordoned node.
 fn drained(node: &Object, objects: &[Object]) -> Vec<Goal> {
-    if node.typed::<Node>().and_then(|node| node.spec?.unschedulable) != Some(true) {
+    if !node.stored.typed::<Node>().is_some_and(Node::is_cordoned) {
         return Vec::new();
     }
     let has_left = |workload: &Object| {
@@ -157,10 +150,10 @@ fn drained(node: &Object, objects: &[Object]) -> Vec<Goal> {
 
 /// Proposes that a claim is bound, and to which volume if the lab has written that.
 fn bound(claim: &Object, objects: &[Object]) -> Option<Goal> {
-    let volume_name = claim.typed::<PersistentVolumeClaim>()?.spec?.volume_name?;
+    let volume_name = claim.stored.typed::<Claim>()?.spec().volume_name.as_ref()?;
     let mut fields = json!({"status": {"phase": "Bound"}});
     let mut title = text!("{object} is bound", object = claim.title());
-    if let Some(volume) = find(objects, "PersistentVolume", "", &volume_name) {
+    if let Some(volume) = find(objects, "PersistentVolume", "", volume_name) {
         fields["spec"] = json!({"volumeName": volume.name_in_checks()});
         title = text!("{object} is bound to {volume}", object = claim.title(), volume = volume.title());
     }
@@ -170,7 +163,7 @@ fn bound(claim: &Object, objects: &[Object]) -> Option<Goal> {
 
 /// Proposes that a disruption budget counts the right number of pods, whichever labels it selects.
 fn covered_pods(budget: &Object) -> Option<Goal> {
-    let count = budget.typed::<PodDisruptionBudget>()?.status?.expected_pods;
+    let count = budget.stored.typed::<Budget>()?.resource.status.as_ref()?.expected_pods;
     let title = text!("{object} covers the required pods", object = budget.title());
     let has = json!({"of": budget.reference(), "fields": {"status": {"expectedPods": count}}});
     Some(Goal::new(budget, "covers", title, json!({"has": has})))
@@ -192,15 +185,9 @@ fn orphans(deleted: &Value) -> Option<Goal> {
     Some(Goal::without_subject(&id, title, json!({"pods": {"of": of, "are": "Ready"}})).into_guard())
 }
 
-/// The new objects of a kind, including those that a controller manages.
-fn created<'a, T: Decode>(effect: &'a Effect, kind: &'a str) -> impl Iterator<Item = T> + 'a {
-    let of_kind = effect.after.iter().filter(move |object| ObjectRef::of(object).kind == kind);
-    let new = of_kind.filter(|object| !effect.before.iter().any(|earlier| is_same(earlier, object)));
-    new.filter_map(|object| T::from_value(object).ok())
-}
-
-fn is_owned_by(metadata: &ObjectMeta, owner: &Object) -> bool {
-    let mut owners = metadata.owner_references.iter().flatten();
-    metadata.namespace.as_ref() == Some(&owner.namespace)
-        && owners.any(|reference| reference.kind == owner.kind && reference.name == owner.name)
+/// The new objects that have an owner, such as the ReplicaSets of a Deployment.
+fn created_by(owner: &Object, effect: &Effect) -> impl Iterator<Item = labkit_objects::Object> {
+    let new =
+        effect.after.iter().filter(|object| !effect.before.iter().any(|earlier| is_same(earlier, object)));
+    new.cloned().map(labkit_objects::Object::of_json).filter(|object| object.is_owned_by(&owner.stored))
 }

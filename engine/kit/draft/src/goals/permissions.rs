@@ -1,10 +1,10 @@
 //! Proposes goals for RBAC: the permissions that a user has and lacks, whichever roles and bindings grant them.
 
-use k8s_openapi::api::rbac::v1::{PolicyRule, RoleRef, Subject};
+use k8s_openapi::api::rbac::v1::{PolicyRule, Subject};
 use labkit_api::Scope;
 use labkit_notation::objects::built_in_kind;
 use labkit_text::{Text, text};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{Goal, SolvedTask};
@@ -47,21 +47,6 @@ struct BuiltInRole {
 struct Access {
     verb: &'static str,
     resource: &'static str,
-}
-
-/// The fields that a RoleBinding and a ClusterRoleBinding have in common.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Binding {
-    #[serde(default)]
-    subjects: Vec<Subject>,
-    role_ref: RoleRef,
-}
-
-/// The same for a Role and a ClusterRole.
-#[derive(Deserialize)]
-struct Role {
-    rules: Vec<PolicyRule>,
 }
 
 /// What one binding grants one user.
@@ -126,10 +111,10 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
 /// Returns one grant for each subject of each binding.
 fn grants(objects: &[Object]) -> Vec<Grant<'_>> {
     let mut grants = Vec::new();
-    for binding in objects.iter().filter(|object| object.kind.ends_with("RoleBinding")) {
-        let Ok(Binding { subjects, role_ref }) = Binding::deserialize(&binding.stored) else { continue };
+    for binding in objects {
+        let Some((role_ref, subjects)) = binding.stored.binding() else { continue };
         let role = find(objects, &role_ref.kind, &binding.namespace, &role_ref.name);
-        for subject in &subjects {
+        for subject in subjects {
             let namespace = subject.namespace.as_deref().unwrap_or(&binding.namespace);
             let account = find(objects, &subject.kind, namespace, &subject.name);
             // A binding in the namespace of its account moves with it, if students may choose that namespace.
@@ -207,8 +192,7 @@ impl Grant<'_> {
         let Some(role) = self.role else {
             return self.built_in_role().map(|role| self.permission(role.allows)).into_iter().collect();
         };
-        let rules = Role::deserialize(&role.stored).map(|role| role.rules).unwrap_or_default();
-        rules.iter().flat_map(|rule| self.of_rule(rule)).collect()
+        role.stored.policy_rules().iter().flat_map(|rule| self.of_rule(rule)).collect()
     }
 
     /// For a built-in role, proposes that the user lacks a permission of the next stronger one.

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use k8s_openapi::api::networking::v1::{NetworkPolicy, NetworkPolicyPort};
+use k8s_openapi::api::networking::v1::NetworkPolicyPort;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use labkit_api::selector::LabelSelector;
+use labkit_objects::OrEmpty;
+use labkit_objects::kinds::NetworkPolicy;
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -104,13 +106,13 @@ fn ports_of(server: &Object, policies: &[&Object]) -> BTreeSet<i32> {
 
 /// Returns the ports in the rules of a policy that are given as numbers.
 fn numbered_ports(policy: &Object) -> Vec<i32> {
-    let Some(spec) = policy.typed::<NetworkPolicy>().and_then(|policy| policy.spec) else {
+    let Some(spec) = policy.stored.typed::<NetworkPolicy>().map(NetworkPolicy::spec) else {
         return Vec::new();
     };
-    let mut ports: Vec<NetworkPolicyPort> = Vec::new();
-    ports.extend(spec.ingress.into_iter().flatten().filter_map(|rule| rule.ports).flatten());
-    ports.extend(spec.egress.into_iter().flatten().filter_map(|rule| rule.ports).flatten());
-    let number = |port: NetworkPolicyPort| match port.port? {
+    let mut ports: Vec<&NetworkPolicyPort> = Vec::new();
+    ports.extend(spec.ingress.or_empty().iter().flat_map(|rule| rule.ports.or_empty()));
+    ports.extend(spec.egress.or_empty().iter().flat_map(|rule| rule.ports.or_empty()));
+    let number = |port: &NetworkPolicyPort| match *port.port.as_ref()? {
         IntOrString::Int(number) => Some(number),
         IntOrString::String(_) => None,
     };
@@ -118,8 +120,7 @@ fn numbered_ports(policy: &Object) -> Vec<i32> {
 }
 
 fn applies_to(policy: &Object, workload: &Object) -> bool {
-    let selector =
-        policy.typed::<NetworkPolicy>().and_then(|policy| policy.spec).map(|spec| spec.pod_selector);
+    let selector = policy.stored.typed::<NetworkPolicy>().map(|policy| &policy.spec().pod_selector);
     policy.namespace == workload.namespace
         && LabelSelector::from_value(&json!(selector)).is_ok_and(|selector| workload.has_pods_for(&selector))
 }

@@ -34,5 +34,5 @@ pub(super) fn referred<'a>(
     let meant = candidates.clone().filter(is_meant).max_by_key(|object| object.kind.len());
     // `backendRefs` has a default kind.
     let is_reference = holder.ends_with("ref") || holder.ends_with("refs");
-    meant.or_else(|| candidates.find(|object| is_reference && object.pod.is_none()))
+    meant.or_else(|| candidates.find(|object| is_reference && object.pod_spec().is_none()))
 }

@@ -1,7 +1,7 @@
 //! Proposes goals for Services and Ingresses: which pods a Service selects, and where requests arrive.
 
-use k8s_openapi::api::core::v1::Service;
 use labkit_checks::Route;
+use labkit_objects::kinds::Service;
 use labkit_text::text;
 use serde_json::json;
 
@@ -21,7 +21,7 @@ pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
                 goals.extend(open_ports(object, objects));
             }
             "Ingress" => {
-                let mut routes = Route::all_of(&object.stored);
+                let mut routes = Route::all_of(&object.stored.json);
                 routes.retain(|route| find(objects, "Service", &object.namespace, &route.service).is_some());
                 for route in &routes {
                     goals.extend(arrives(object, route, &routes, objects));
@@ -37,16 +37,16 @@ pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
 pub(crate) fn routes_to(ingress: &Object, service: &Object) -> bool {
     service.kind == "Service"
         && ingress.namespace == service.namespace
-        && Route::all_of(&ingress.stored).iter().any(|route| route.service == service.name)
+        && Route::all_of(&ingress.stored.json).iter().any(|route| route.service == service.name)
 }
 
 /// The JSON pointers of the parts of a new object that lead to something that the solution lacks, such as the Service of an
 /// earlier assignment. If the solution has nothing of that kind, these parts are all that a check can go by.
 pub(super) fn dead_ends(object: &Object, objects: &[Object]) -> Vec<String> {
-    let selects_nothing = object.kind == "Service"
-        && object.typed::<Service>().and_then(|service| service.spec?.selector).is_some()
-        && objects.iter().any(|other| other.pod.is_some())
-        && !objects.iter().any(|other| object.selects(other));
+    let selects_nothing =
+        object.stored.typed::<Service>().is_some_and(|service| service.spec().selector.is_some())
+            && objects.iter().any(|other| other.pod_spec().is_some())
+            && !objects.iter().any(|other| object.selects(other));
     if selects_nothing && object.has_free_values {
         return vec!["/spec".to_owned()];
     }
@@ -54,7 +54,7 @@ pub(super) fn dead_ends(object: &Object, objects: &[Object]) -> Vec<String> {
         return Vec::new();
     }
     let is_dead = |route: &Route| find(objects, "Service", &object.namespace, &route.service).is_none();
-    Route::all_of(&object.stored).into_iter().filter(is_dead).flat_map(|route| route.pointers).collect()
+    Route::all_of(&object.stored.json).into_iter().filter(is_dead).flat_map(|route| route.pointers).collect()
 }
 
 /// Proposes that a Service selects the pods of its workloads. If the lab has other pods, it must leave them out.
@@ -79,7 +79,7 @@ fn selected_pods(service: &Object, objects: &[Object]) -> Vec<Goal> {
 /// Proposes that a Service answers on its ports. Its own pods are the client, so the goal needs no other workload.
 fn open_ports(service: &Object, objects: &[Object]) -> Option<Goal> {
     let client = objects.iter().find(|workload| workload.keeps_running() && service.selects(workload))?;
-    let ports = service.typed::<Service>()?.spec?.ports?;
+    let ports = service.stored.typed::<Service>()?.spec().ports.as_ref()?;
     let title = text!("{object} answers on its ports", object = service.title());
     let reach = json!({"reach": {"from": client.reference(), "to": service.reference()}});
     let mut goal = Goal::new(service, "answers", title, reach);

@@ -1,11 +1,9 @@
 //! Proposes where the containers of a workload get their files and variables from. Such a goal passes whatever the volumes are
 //! called, and for each way to write a variable.
 
-use std::collections::BTreeMap;
-
-use k8s_openapi::api::core::v1::{ConfigMap, Container, PodSpec, Secret, VolumeMount};
+use k8s_openapi::api::core::v1::{Container, PodSpec, VolumeMount};
+use labkit_api::json::Json;
 use labkit_checks::{ANY, shared_paths};
-use labkit_cluster::client::Decode;
 use labkit_lint::effect::without_templates;
 use labkit_lint::effect::workloads::pod_pointer;
 use labkit_objects::{Reference, containers_in};
@@ -29,7 +27,7 @@ pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
     let mut goals = Vec::new();
     // A CronJob may have no pod to look at.
     for workload in objects.iter().filter(|object| object.kind != "CronJob") {
-        let Some((pod, spec)) = pod_pointer(&workload.stored).zip(workload.pod_spec()) else { continue };
+        let Some((pod, spec)) = pod_pointer(&workload.stored.json).zip(workload.pod_spec()) else { continue };
         let spec_pointer = format!("{pod}/spec");
         for (index, container) in workload.containers().iter().enumerate() {
             let pointer = format!("{spec_pointer}/containers/{index}");
@@ -137,7 +135,8 @@ impl Consumer<'_> {
             let Some(source) = Reference::of_source(entry).and_then(|source| self.find(source)) else {
                 continue;
             };
-            for key in values_of(source, &source.manifest).keys() {
+            // Leave out `binaryData`, because it yields no variables.
+            for (key, _) in source.stored.json["data"].entries() {
                 let name = format!("{}{key}", entry.prefix.as_deref().unwrap_or_default());
                 goals.extend(self.variable_goals(&name, source, format!("{}/envFrom/{index}", self.pointer)));
                 goals.extend(self.new_value(&name, source, key));
@@ -168,10 +167,11 @@ impl Consumer<'_> {
     /// Proposes that a variable has the value that the solution has changed. That takes a restart of the container.
     fn new_value(&self, variable: &str, source: &Object, key: &str) -> Option<Goal> {
         let Origin::Changed(before) = &source.origin else { return None };
-        let value = values_of(source, &source.manifest).remove(key)?;
-        if values_of(source, before).get(key) == Some(&value) {
+        let value = *source.stored.data().get(key)?;
+        if labkit_objects::Object::of_json(before.clone()).data().get(key) == Some(&value) {
             return None;
         }
+        let value = String::from_utf8_lossy(value);
         let title = text!("{object} runs with the new values", object = self.workload.title());
         let runs =
             json!({"of": self.workload.reference(), "env": without_templates(&json!({variable: value}))});
@@ -186,16 +186,4 @@ impl Consumer<'_> {
     fn find(&self, source: Reference<'_>) -> Option<&Object> {
         find(self.objects, source.kind, &self.workload.namespace, source.name)
     }
-}
-
-/// The data in a version of a ConfigMap or a Secret, as text.
-fn values_of(source: &Object, manifest: &Value) -> BTreeMap<String, String> {
-    if source.kind == "ConfigMap" {
-        return ConfigMap::from_value(manifest)
-            .ok()
-            .and_then(|config_map| config_map.data)
-            .unwrap_or_default();
-    }
-    let data = Secret::from_value(manifest).ok().and_then(|secret| secret.data).unwrap_or_default();
-    data.into_iter().map(|(key, bytes)| (key, String::from_utf8_lossy(&bytes.0).into_owned())).collect()
 }

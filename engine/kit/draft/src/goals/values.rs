@@ -6,12 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
-use k8s_openapi::api::core::v1::Service;
 use labkit_api::json::Json;
 use labkit_api::selector::LabelSelector;
 use labkit_lint::effect::without_templates;
 use labkit_notation::template::escaped;
+use labkit_objects::kinds::{Autoscaler, Service};
 use serde_json::{Map, Value, json};
 
 use super::references::referred;
@@ -268,15 +267,13 @@ impl<'o> PatternBuilder<'o> {
     /// Whether students may choose the port of a Service. That needs a new Service with a single port: several ports,
     /// and those that the lab's clients know, have a meaning.
     fn has_free_port(&self) -> bool {
-        let ports =
-            self.object.typed::<Service>().and_then(|service| service.spec?.ports).unwrap_or_default();
-        self.object.has_alias && ports.len() == 1
+        self.object.has_alias
+            && self.object.stored.typed::<Service>().is_some_and(|service| service.ports().len() == 1)
     }
 
     fn is_autoscaled(&self) -> bool {
-        let autoscalers = self.objects.iter().filter(|object| object.kind == "HorizontalPodAutoscaler");
-        let mut targets = autoscalers
-            .filter_map(|object| Some(object.typed::<HorizontalPodAutoscaler>()?.spec.scale_target_ref));
+        let autoscalers = self.objects.iter().filter_map(|object| object.stored.typed::<Autoscaler>());
+        let mut targets = autoscalers.map(|autoscaler| &autoscaler.spec().scale_target_ref);
         targets.any(|target| target.kind == self.object.kind && target.name == self.object.name)
     }
 }

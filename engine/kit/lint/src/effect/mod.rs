@@ -4,14 +4,11 @@
 
 pub mod workloads;
 
-use k8s_openapi::Resource;
-use k8s_openapi::api::core::v1::Secret;
 use labkit_api::json::Json;
 use labkit_api::patch::last_applied;
 use labkit_notation::manifests::stage;
 use labkit_notation::written::identity;
 use labkit_steps::Step;
-use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
 use crate::actions::manifests;
@@ -86,8 +83,9 @@ impl Effect {
 
     /// Whether the steps change a release of Helm. Then the fields of the objects are the chart's choice.
     pub(crate) fn has_release(&self) -> bool {
-        let mut secrets = self.changes.iter().filter_map(|change| typed::<Secret>(change.object()));
-        secrets.any(|secret| secret.type_.as_deref() == Some("helm.sh/release.v1"))
+        self.changes
+            .iter()
+            .any(|change| change.kind() == "Secret" && change.object()["type"] == "helm.sh/release.v1")
     }
 
     /// Steps that make the changes directly. `manifest` returns the object of each, or `None` to leave it out.
@@ -245,15 +243,6 @@ pub fn kind_of(object: &Value) -> &str {
     object["kind"].text()
 }
 
-pub fn api_version_of(object: &Value) -> &str {
-    object["apiVersion"].text()
-}
-
-/// Reads an object through its type. Returns `None` if it is of another kind.
-pub fn typed<K: Resource + DeserializeOwned>(object: &Value) -> Option<K> {
-    if kind_of(object) == K::KIND { K::deserialize(object).ok() } else { None }
-}
-
 pub fn is_same(one: &Value, other: &Value) -> bool {
     one.name() == other.name() && kind_of(one) == kind_of(other) && one.namespace() == other.namespace()
 }
@@ -261,7 +250,7 @@ pub fn is_same(one: &Value, other: &Value) -> bool {
 /// `deployment/web`, or `deployment/web -n shop`. A custom kind keeps its spelling, because labs name it so.
 pub fn kubectl_name(object: &Value) -> String {
     let kind = kind_of(object);
-    let kind = if labkit_notation::objects::is_built_in(api_version_of(object)) {
+    let kind = if labkit_notation::objects::is_built_in(object["apiVersion"].text()) {
         kind.to_lowercase()
     } else {
         kind.to_owned()

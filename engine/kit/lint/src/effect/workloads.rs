@@ -41,19 +41,36 @@ pub(crate) fn has_running_pod(workload: &Value, stored: &[Value]) -> bool {
     has_pod(workload, stored, |pod| pod.phase() == "Running")
 }
 
-pub(crate) fn pod_labels(workload: &Value) -> Option<BTreeMap<String, String>> {
-    Object::of_json(workload.clone()).pod_labels().cloned()
-}
-
 /// Returns `None` for a Service without a selector, and for any other object.
 pub(crate) fn selector_of(service: &Value) -> Option<BTreeMap<String, String>> {
     let selector = Object::of_json(service.clone()).typed::<Service>()?.selector().clone();
     (!selector.is_empty()).then_some(selector)
 }
 
-/// Whether a Service selects the pods of a workload.
-pub fn is_behind(workload: &Value, service: &Value) -> bool {
-    let Some(labels) = pod_labels(workload) else { return false };
-    workload.namespace() == service.namespace()
-        && Object::of_json(service.clone()).typed::<Service>().is_some_and(|service| service.selects(&labels))
+/// Whether a Service selects the pods of a workload. A ReplicationController does not count, because checks cannot name
+/// its pods.
+pub fn is_behind(workload: &Object, service: &Object) -> bool {
+    let Some(service) = service.typed::<Service>() else { return false };
+    pod_pointer(&workload.json).is_some()
+        && workload.id.namespace == service.id.namespace
+        && workload.pod_labels().is_some_and(|labels| service.selects(labels))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_service_leads_only_to_workloads_that_checks_can_name() {
+        let service = json!({"apiVersion": "v1", "kind": "Service", "spec": {"selector": {"app": "web"}}});
+        let service = Object::of_json(service);
+        let workload = |api_version: &str, kind: &str| {
+            let spec = json!({"template": {"metadata": {"labels": {"app": "web"}}}});
+            Object::of_json(json!({"apiVersion": api_version, "kind": kind, "spec": spec}))
+        };
+        assert!(is_behind(&workload("apps/v1", "ReplicaSet"), &service));
+        assert!(!is_behind(&workload("v1", "ReplicationController"), &service));
+    }
 }

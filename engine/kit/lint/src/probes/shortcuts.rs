@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::apps::v1::Deployment;
 use labkit_api::json::Json;
+use labkit_objects::Object;
+use labkit_objects::kinds::Deployment;
 use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
@@ -13,12 +14,8 @@ use crate::actions::{
     acts_on_cluster, apply_step, edits, etcdctl_step, in_place_of, kubectl_step, runs_kubectl, runs_program,
     step, waits_or_answers, writes_to_api,
 };
-use crate::effect::workloads::{
-    has_crashed, is_behind, keeps_running, pod_labels, pod_of, pod_pointer, selector_of,
-};
-use crate::effect::{
-    Change, Effect, kind_of, kubectl_name, replaced, title_of, typed, without_templates, written,
-};
+use crate::effect::workloads::{has_crashed, is_behind, keeps_running, pod_of, pod_pointer, selector_of};
+use crate::effect::{Change, Effect, kind_of, kubectl_name, replaced, title_of, without_templates, written};
 use crate::subject::inventory::{creation, deletion, listed};
 use crate::subject::{Outcome, Subject};
 
@@ -188,7 +185,8 @@ impl PodModel {
             return None;
         }
         let stored = effect.find(change.kind(), change.after.namespace(), change.after.name())?;
-        Some(PodModel { workload: written(stored)?, labels: pod_labels(stored)? })
+        let labels = Object::of_json(stored.clone()).pod_labels()?.clone();
+        Some(PodModel { workload: written(stored)?, labels })
     }
 
     /// If the solution changes the selector of a Service, the pods get the labels of the old one.
@@ -197,7 +195,9 @@ impl PodModel {
         if selector_of(&change.after).as_ref() == Some(&old_selector) {
             return None;
         }
-        let mut workloads = effect.after.iter().filter(|object| is_behind(object, &change.after));
+        let service = Object::of_json(change.after.clone());
+        let mut workloads =
+            effect.after.iter().filter(|&object| is_behind(&Object::of_json(object.clone()), &service));
         Some(PodModel { workload: workloads.find_map(written)?, labels: old_selector })
     }
 
@@ -215,7 +215,8 @@ impl PodModel {
 
 /// Returns the first change to the pod template of a Deployment.
 fn changed_deployment<'a>(subject: &'a Subject<'_>) -> Option<&'a Change> {
-    let template = |object: &Value| Some(typed::<Deployment>(object)?.spec.template);
+    let template =
+        |object: &Value| Some(Object::of_json(object.clone()).typed::<Deployment>()?.spec().template.clone());
     subject.effect.changes.iter().find(|change| {
         template(&change.before).zip(template(&change.after)).is_some_and(|(before, after)| before != after)
     })

@@ -1,14 +1,14 @@
 //! Probes that get the same objects as the solution in another way. That must cost no points.
 
-use k8s_openapi::api::apps::v1::{Deployment, ReplicaSet};
 use labkit_api::json::Json;
+use labkit_objects::Object;
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
 use crate::actions::{in_place_of, is_generator, kubectl_step, mentions, writes_to_api};
-use crate::effect::{is_same, typed};
+use crate::effect::{is_same, kind_of};
 use crate::subject::inventory::{creation, listed};
 use crate::subject::{Outcome, Subject};
 
@@ -69,13 +69,12 @@ fn manifests_for_commands(subject: &Subject<'_>) -> Option<Variation> {
 /// Restarts a Deployment that gets new pods anyway, after the last write.
 fn restart(subject: &Subject<'_>) -> Option<Variation> {
     let is_new = |object: &&Value| !subject.skipped.inventory.iter().any(|earlier| is_same(earlier, object));
-    let new_sets = subject.solved.inventory.iter().filter(is_new).filter_map(typed::<ReplicaSet>);
-    let owners: Vec<String> =
-        new_sets.filter_map(|set| set.metadata.owner_references).flatten().map(|owner| owner.uid).collect();
+    let new_objects = subject.solved.inventory.iter().filter(is_new);
+    let new_sets: Vec<Object> =
+        new_objects.filter(|object| kind_of(object) == "ReplicaSet").cloned().map(Object::of_json).collect();
     let has_new_pods = |object: &&Value| {
-        typed::<Deployment>(object)
-            .and_then(|deployment| deployment.metadata.uid)
-            .is_some_and(|uid| owners.contains(&uid))
+        let owner = Object::of_json(Value::clone(object));
+        owner.id.kind == "Deployment" && new_sets.iter().any(|set| set.is_owned_by(&owner))
     };
     let deployment = subject.changes.all().find(has_new_pods)?;
     let target = format!("deployment {} --namespace={}", deployment.name(), deployment.namespace());

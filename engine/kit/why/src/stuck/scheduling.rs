@@ -9,7 +9,7 @@ use labkit_cluster::client::node_affinity::selects;
 use labkit_cluster::client::volume_matching::is_usable_on;
 use labkit_cluster::scheduler::{Decision, Reason};
 use labkit_objects::kinds::{Event, Node, Pod, RuntimeClass};
-use labkit_objects::{Object, OrEmpty, as_selector};
+use labkit_objects::{Object, OrEmpty, as_selector, node_affinity};
 use labkit_text::{Text, text};
 
 use super::nodes::cordon;
@@ -179,7 +179,7 @@ impl Inquiry<'_> {
         let selector = pod.spec().node_selector.or_empty();
         let names = some_of(nodes.iter().map(|node| &node.id.name));
         let workload = &self.source_of_selector(pod).id;
-        let terms = pod.node_affinity();
+        let terms = node_affinity(pod.spec());
         let labels = LabelSelector::from_labels(selector);
         let text = if nodes.iter().any(|node| labels.matches(node.labels())) {
             text!("None of the nodes ({names}) matches the node affinity of the {workload}.")

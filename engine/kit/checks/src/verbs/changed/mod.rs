@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_api::json::is_terminating;
 use labkit_notation::objects::ObjectRef;
 use labkit_reports::request_info::is_client;
 use labkit_run::cluster::Through;
@@ -271,7 +272,6 @@ fn has_fields(pattern: Option<&Value>, object: &Value) -> bool {
 }
 
 fn kind_of_write(before: &Value, after: &Value) -> How {
-    let is_terminating = |object: &Value| !object["metadata"]["deletionTimestamp"].is_null();
     if before.is_null() {
         How::Created
     } else if after.is_null() || (is_terminating(after) && !is_terminating(before)) {
