@@ -81,7 +81,8 @@ impl fmt::Display for SkippedTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let days = self.0.as_secs() / DAY_SECONDS;
         let rest = self.0 - Duration::from_secs(days * DAY_SECONDS);
-        if days > 0 {
+        // Keep `0d` before more than eight hours, because the grading digests in saved work cover this text.
+        if self.0 > LAB_DURATION_MAX {
             write!(f, "{days}d")?;
         }
         if days == 0 || !rest.is_zero() { f.write_str(&format_duration(rest)) } else { Ok(()) }
@@ -214,6 +215,7 @@ mod tests {
             ["366d", "1d12h0m0s", "40s", "10m0s"].map(|text| Ok(text.to_owned()))
         );
         assert_eq!(skipped("24h"), skipped("1d"));
+        assert_eq!(["8h", "9h"].map(skipped), ["8h0m0s", "0d9h0m0s"].map(|text| Ok(text.to_owned())));
         assert!(skipped("87601h").unwrap_err().contains("too long") && skipped("").is_err());
         assert!(skipped("3651d").unwrap_err().contains("too long") && skipped("1day").is_err());
         let offset = Offset::parse("-1m30s").unwrap();
