@@ -108,11 +108,11 @@ function score({ points, pointsMax, instructorPoints }) {
 
 /** @param {CheckView} check */
 function details(check) {
-  const { verdict, finding, error } = check;
+  const { verdict, finding, localizedError } = check;
   if (verdict === "skipped") return [element("p", { class: "detail" }, ...prose(localized(finding.context?.[0])))];
   if (!isMissing(check)) return [];
   const found = detail(YOUR_ANSWER, answerOf(check)) || findingView(finding, { hasTerminal: true });
-  return [found, detail(t("Error"), localized(error))];
+  return [found, detail(t("Error"), localized(localizedError))];
 }
 
 /** @param {string} label @param {string} text */

@@ -424,7 +424,9 @@ export type CheckView = {
   canStillPass: boolean;
   /** Why the check does not pass. It is empty if it does. */
   finding: Finding;
-  error: Text | null;
+  error: string | null;
+  /** `error` in every language. */
+  localizedError?: Text | null;
   hint: Text | null;
   /** Id of the question whose answer this check evaluates. */
   question?: string | null;
@@ -540,8 +542,10 @@ export type LostPoints = {
   title: Text;
   live: number;
   graded: number;
-  /** What the graded run found. */
-  actual: Text;
+  /** What the graded run found, in English. */
+  actual: string;
+  /** `actual` in every language. */
+  localizedActual: Text;
   /** Steps that succeeded in the running lab but failed in grading, with the error. */
   failedSteps?: Array<string>;
   /** The first step that had another result in grading. */

@@ -95,10 +95,10 @@ function score({ points, pointsMax }) {
 
 /** @param {ExportedSubmission} submission */
 function warnings({ lost, leftOut, studentAdvice, tasksLeft, exam }) {
-  const texts = lost.map(({ title, live, graded, actual }) =>
+  const texts = lost.map(({ title, live, graded, localizedActual }) =>
     t(
       "“{title}” scored {live} in the running lab, but scores {graded} in grading: {actual}. Reset that task and redo it.",
-      { title: localized(title), live, graded, actual: localized(actual) },
+      { title: localized(title), live, graded, actual: localized(localizedActual) },
     ),
   );
   // The submission contains waits instead of fast-forwards.

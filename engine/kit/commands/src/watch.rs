@@ -379,6 +379,7 @@ mod tests {
             question: None,
             is_trial: false,
             error: None,
+            localized_error: None,
             hint: None,
         };
         let task = |id: &str, begun| TaskView {

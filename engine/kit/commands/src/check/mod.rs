@@ -109,7 +109,7 @@ pub fn points(screen: &Screen, checked: &CheckResults) -> String {
 pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
     let Some(first) = lost.first() else { return Vec::new() };
     let mut lines = Vec::new();
-    for LostPoints { check, title, live, graded, actual, .. } in lost {
+    for LostPoints { check, title, live, graded, localized_actual: actual, .. } in lost {
         let title = title.for_language(screen.language);
         let text = text!(
             "{title} ({check}) scored {live} in the running lab, but scores {graded} in grading: {actual}"

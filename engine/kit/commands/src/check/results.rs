@@ -77,7 +77,7 @@ pub fn check_lines(screen: &Screen, check: &CheckView, display: CheckDisplay) ->
 pub fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) -> Vec<String> {
     let language = screen.language;
     let mut lines = finding_lines(screen, &check.finding, "    ");
-    if let Some(error) = &check.error {
+    if let Some(error) = &check.localized_error {
         lines.extend(row(screen, text!("error"), error.for_language(language)));
     }
     if shows_hint && let Some(hint) = &check.hint {

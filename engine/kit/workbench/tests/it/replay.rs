@@ -71,6 +71,7 @@ fn a_lost_point_comes_with_the_first_step_that_differs() {
         cluster.etcd_client("etcdctl").put(PutRequest { lease, ..PutRequest::new("a", "x") }).await.unwrap();
         student.send(requests::Clock { forward_ms: 100 }).await;
         let submitted = student.send(requests::Submit {}).await;
+        assert!(submitted["lost"][0]["actual"].is_string(), "{submitted}");
         let divergence = &submitted["lost"][0]["divergence"];
         assert_eq!((&submitted["points"], &submitted["divergence"]), (&0.into(), divergence));
         assert!(divergence["command"].as_str().unwrap().starts_with("etcdctl put --lease"), "{divergence}");

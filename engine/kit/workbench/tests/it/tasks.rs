@@ -179,6 +179,23 @@ tasks:
 }
 
 #[test]
+fn the_error_of_a_check_is_a_string() {
+    let lab = "\
+cluster: {etcd: {members: 1}}
+tasks:
+  - id: all
+    checks:
+      - {id: code, title: Code, points: 1, cel: '[1][5] == 1'}
+";
+    play(lab, None, async |student| {
+        let checked = student.send(requests::Check {}).await;
+        let check = &checked["tasks"][0]["checks"][0];
+        assert!(check["error"].is_string(), "{checked}");
+        assert!(!check["localizedError"].is_null(), "{checked}");
+    });
+}
+
+#[test]
 fn many_checks_that_wait_are_only_counted() {
     let check = |id: &str, after: &str| {
         format!(

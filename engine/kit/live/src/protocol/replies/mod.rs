@@ -201,8 +201,10 @@ pub struct LostPoints {
     pub title: Text,
     pub live: u32,
     pub graded: u32,
-    /// What the graded run found.
-    pub actual: Text,
+    /// What the graded run found, in English.
+    pub actual: String,
+    /// `actual` in every language.
+    pub localized_actual: Text,
     /// Steps that succeeded in the running lab but failed in grading, with the error.
     pub failed_steps: Vec<String>,
     /// The first step that had another result in grading.

@@ -210,7 +210,10 @@ pub struct CheckView {
     pub can_still_pass: bool,
     /// Why the check does not pass. It is empty if it does.
     pub finding: Finding,
-    pub error: Option<Text>,
+    pub error: Option<String>,
+    /// `error` in every language.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub localized_error: Option<Text>,
     pub hint: Option<Text>,
     /// Id of the question whose answer this check evaluates.
     #[serde(skip_serializing_if = "Option::is_none")]
