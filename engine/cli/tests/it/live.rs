@@ -1,6 +1,8 @@
 //! Tests running labs: starting, using and stopping them. A stopped lab must leave no process and no files.
 
+use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::PermissionsExt;
+use std::os::unix::net::UnixListener;
 use std::process::Stdio;
 
 use crate::home::{Home, interrupt, is_alive, send_signal, wait_for};
@@ -125,6 +127,38 @@ fn a_lab_of_another_release_is_refused_until_it_is_stopped_and_resumed() {
         }
     }
     home.run(&["stop"]).exits_with(0).out_has(&["Your work is saved"]);
+    check_nothing_is_left(&home, LAB, pid);
+    home.run(&["start", LAB, "--continue"]).exits_with(0);
+    home.run(&["etcdctl", "get", "a"]).exits_with(0).out_has(&["kept"]);
+}
+
+#[test]
+fn a_lab_whose_reply_cannot_be_read_gets_signals_only_with_force() {
+    let home = Home::new();
+    let (_, pid) = start(&home, LAB);
+    home.run(&["etcdctl", "put", "a", "kept"]).exits_with(0);
+    let folder = home.state().join(LAB);
+    let file = folder.join("occupant.json");
+    let mut occupant: Value = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
+    occupant["release"] = Value::Null;
+    std::fs::write(&file, occupant.to_string()).unwrap();
+
+    // Bind the socket elsewhere first, because its final path may be too long for that.
+    let socket = home.path().join("socket");
+    let listener = UnixListener::bind(&socket).unwrap();
+    std::fs::rename(socket, folder.join("control.sock")).unwrap();
+    #[expect(clippy::disallowed_methods, reason = "the test runs no simulation")]
+    std::thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            // The client has gone if one of these fails.
+            let _ = BufReader::new(&stream).read_line(&mut String::new());
+            let _ = writeln!(stream, "{}", json!({"failed": "the disk is full"}));
+        }
+    });
+
+    home.run(&["stop"]).exits_with(1).err_has(&["cannot stop", "--force"]);
+    assert!(is_alive(pid));
+    home.run(&["stop", "--force"]).exits_with(0);
     check_nothing_is_left(&home, LAB, pid);
     home.run(&["start", LAB, "--continue"]).exits_with(0);
     home.run(&["etcdctl", "get", "a"]).exits_with(0).out_has(&["kept"]);
