@@ -20,7 +20,7 @@ const MARKUP = "<img src=x>";
 const DAY_MS = 24 * 60 * 60 * 1000;
 const ROSTER = [
   "id,name",
-  ...["id1", "id2", "id3", "id4", "id5", "id6", "id7", "id8", "id9"].map((id) => `${id},Student ${id}`),
+  ...["id1", "id2", "id3", "id4", "id5", "id6", "id7", "id8", "id9", "cut", "half"].map((id) => `${id},Student ${id}`),
 ].join("\n");
 
 const [browser, room] = await Promise.all([launch(), serveClass({ roster: ROSTER })]);
@@ -137,6 +137,33 @@ test("any page sends the work that release 0.1.0 has left unsent", async () => {
   await student.sees(".class-list", "Saved");
   await arrives("id9", "practice");
   assert.match(await recordsOf("id9"), /nginx/);
+});
+
+test("an unreadable journal does not cost the one before it", async () => {
+  const sample = await readFile("engine/cli/tests/samples/0.1.0-f5be279c/browser/run-a-pod.labkit.json", "utf8");
+  const sending = sample.replaceAll("run-a-pod", "colors");
+  const student = await computer();
+  await joinAs(student, "half");
+  await storeAsReleased(student.page, "colors", sending.slice(0, 200), { path: "/@half/", sending });
+  await student.page.reload();
+  await arrives("half", "nginx");
+});
+
+test("work is saved after a start without an unreadable journal, which stays in the browser", async () => {
+  const journal = '{"kept":{"at":';
+  const student = await computer();
+  await joinAs(student, "cut");
+  await storeAsReleased(student.page, "colors", journal, { path: "/@cut/" });
+  await student.page.goto(`${room.url}en/${LAB}`);
+  await student.page.locator(".lab-start > button").click();
+  assert.equal(await student.download(() => student.press("Export it and start over")), `${journal}\n`);
+  await student.waitForPrompt();
+  await put(student, "again");
+  await arrives("cut", "again");
+  await student.sees(".class-state", "Saved");
+  const kept = `import("${room.url}assets/lab/storage.js").then(async ({ keyOf, readWork }) =>
+    (await readWork(keyOf("colors"))).lines.get("journal/0").line)`;
+  assert.equal(await student.page.evaluate(kept), journal);
 });
 
 /** Downloads the gradebook, and returns one of its cells. @param {Student} staff @param {string} id @param {string} lab */

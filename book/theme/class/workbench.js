@@ -6,7 +6,7 @@ import { t } from "../book/messages.js";
 import { element, siteUrl } from "../book/page.js";
 import { WorkError } from "../lab/ask-engine.js";
 import { button, openDialog } from "../lab/controls.js";
-import { hasWork } from "../lab/storage.js";
+import { hasWork, textOf } from "../lab/storage.js";
 import { fetchLines, markAllUnsent, NO_WORK, openWork, postLines, stateOf } from "./outbox.js";
 import { setText } from "./parts.js";
 import { follow, INTERVAL_MS, remaining, sendPulse, sendWork, setHand, status } from "./pulse.js";
@@ -82,7 +82,7 @@ export class ClassControls {
     const remote = await within(PATIENCE_MS, fetchLines(this.#lab)).catch(() => undefined);
     await pulsed;
     if (!remote) return this.#mayLackExamWork() ? { reason: "failed", message: NO_EXAM_WORK } : undefined;
-    const local = new Set([...this.#work.lines.values()].map(({ line }) => line));
+    const local = new Set(textOf(this.#work).split("\n").filter(Boolean));
     if ([...local].some((line) => !remote.has(line))) await markAllUnsent(this.#lab);
     if ([...remote].every((line) => local.has(line))) return;
     try {

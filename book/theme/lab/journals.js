@@ -6,6 +6,9 @@
 
 import { keysIn, resultOf } from "./database.js";
 
+/** Begins the name of a line that holds an unreadable journal. */
+export const UNREADABLE_PREFIX = "journal/";
+
 /** Returns the keys that may have a journal. @param {IDBObjectStore} store @param {string} prefix */
 export async function keysOfJournals(store, prefix) {
   const keys = await keysIn(store, IDBKeyRange.bound([prefix], [`${prefix}\uffff`]));
@@ -29,17 +32,28 @@ export function deleteJournals(store, key) {
 
 /**
  * Returns the changes that add the journals of each lab to its stored lines. Rejects if the engine cannot be started.
- * @param {{ stored: string, journals: string[] }[]} labs @returns {Promise<import("./storage.js").Saved[]>}
+ * @param {{ stored: string, journals: string[] }[]} labs
  */
 export async function convertJournals(labs) {
   const { askEngine } = await import("./ask-engine.js");
+  // Ask about each journal alone, so that an unreadable one does not cost the other.
   const answers = await askEngine(
-    labs.map(({ stored, journals }) => ({ copies: journals, action: { verb: "merge", stored } })),
+    labs.flatMap(({ stored, journals }) =>
+      journals.map((journal) => ({ copies: [journal], action: { verb: "merge", stored } })),
+    ),
   );
-  return answers.map((answer, index) => {
-    if ("done" in answer) return answer.done;
-    // Keep an unreadable journal unchanged as a line, because a lab reports damaged lines and offers to export them.
-    const lines = labs[index].journals.map((journal, number) => [`journal/${number}`, journal]);
-    return { changes: Object.fromEntries(lines) };
+  return labs.map(({ journals }) => {
+    /** @type {import("./storage.js").Saved} */
+    const saved = { changes: {} };
+    for (const [index, answer] of answers.splice(0, journals.length).entries()) {
+      if ("done" in answer) {
+        Object.assign(saved.changes, answer.done.changes);
+        saved.summary = answer.done.summary;
+      } else {
+        // Keep an unreadable journal unchanged as a line, because a lab reports damaged lines and offers to export them.
+        saved.changes[UNREADABLE_PREFIX + index] = journals[index];
+      }
+    }
+    return saved;
   });
 }

@@ -3,6 +3,7 @@
 
 import { t } from "../book/messages.js";
 import { mergeCopies } from "./ask-engine.js";
+import { UNREADABLE_PREFIX } from "./journals.js";
 import { applyChanges, keyOf, readWork, textOf, writeChanges, writeOwner } from "./storage.js";
 
 /** @import { WorkSummary } from "./protocol" */
@@ -96,6 +97,18 @@ export class SavedWork {
     applyChanges(this, saved);
     for (const name of Object.keys(saved.changes)) this.#changed.add(name);
     return this.#flush();
+  }
+
+  /** Stops reporting and sending unreadable journals. They stay in the storage, but `textOf` skips the revision 0. */
+  setJournalsAside() {
+    const journals = [...this.lines].filter(
+      ([name, { revision }]) => name.startsWith(UNREADABLE_PREFIX) && revision > 0,
+    );
+    for (const [name, { line }] of journals) {
+      this.lines.set(name, { line, revision: 0 });
+      this.#changed.add(name);
+    }
+    if (journals.length > 0) this.save({ changes: {} });
   }
 
   /** Stops listening to other tabs, and gives up the changes that are not stored. */

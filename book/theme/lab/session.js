@@ -183,6 +183,8 @@ export class Session {
     switch (message.type) {
       case "started":
         this.isRunning = this.#hasStarted = true;
+        // The reader has exported them and started over, or the notes report them.
+        this.work?.setJournalsAside();
         for (const note of message.notes) this.#notices.show(note);
         // The notes may have displaced it.
         if (this.#restartReason) this.#notices.show(this.#restartReason, { kind: "warning" });
