@@ -185,13 +185,13 @@ cluster: {etcd: {members: 1}}
 tasks:
   - id: all
     checks:
-      - {id: code, title: Code, points: 1, cel: '[1][5] == 1'}
+      - {id: code, title: Code, points: 1, cel: '[1, true][0]'}
 ";
     play(lab, None, async |student| {
         let checked = student.send(requests::Check {}).await;
         let check = &checked["tasks"][0]["checks"][0];
-        assert!(check["error"].is_string(), "{checked}");
-        assert!(!check["localizedError"].is_null(), "{checked}");
+        assert_eq!(check["error"], "the expression evaluates to 1, not true or false", "{checked}");
+        assert_eq!(check["localizedError"]["en"], check["error"]);
     });
 }
 
