@@ -5,10 +5,10 @@ use std::time::Duration;
 use k8s_openapi::api::rbac::v1::Subject;
 use labkit_cluster::{AccessRequest, Authorizer, Call, CallEnd};
 use labkit_objects::kinds::Pod;
-use labkit_objects::{Id, Object, OrEmpty, date};
+use labkit_objects::{ContainerRole, Id, Object, OrEmpty, date};
 use labkit_text::{Text, text};
 
-use super::container::{Role, containers_of};
+use super::container::containers_of;
 use super::programs::failing_program;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Linked, Origin, chain, quote, some_of};
@@ -95,7 +95,7 @@ impl Inquiry<'_> {
     /// Whether an init container has succeeded after this time.
     fn is_of_finished_init(&self, pod: &Pod, at: Duration) -> bool {
         let second = self.cluster.world().clock().date_at(at).as_second();
-        let init = containers_of(pod).filter(|container| container.role == Role::Init);
+        let init = containers_of(pod).filter(|container| container.role == ContainerRole::Init);
         let successes = init.filter_map(|container| container.end()).filter(|end| end.exit_code == 0);
         successes.filter_map(|end| date(end.finished_at.as_ref())).any(|end| end.as_second() >= second)
     }
