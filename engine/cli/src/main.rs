@@ -25,7 +25,6 @@ mod random;
 mod real_cluster;
 mod terminal;
 
-#[cfg(test)]
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
@@ -34,6 +33,7 @@ use std::sync::Arc;
 
 use labkit_local::course_files::use_catalogues;
 use labkit_screen::Failure;
+#[cfg(test)]
 use labkit_test_translations as _;
 use labkit_text::text;
 use labkit_work::Release;

@@ -1,7 +1,7 @@
 //! The cause of a stuck object on a real cluster, where `why` cannot look into the components. It quotes what the cluster
 //! reports: the last words of a container that has failed, or else the most detailed warning.
 
-use k8s_openapi::api::core::v1::{ContainerStatus, Event};
+use k8s_openapi::api::core::v1::{ContainerStatus, Event, PodStatus};
 use labkit_cluster::client::Decode;
 use labkit_cluster::node::PodContainer;
 use labkit_notation::objects::ObjectRef;
@@ -22,9 +22,7 @@ pub(crate) async fn reported_cause(run: &Run, stuck: &ObjectRef) -> Option<Text>
 
 async fn failed_container(run: &Run, stuck: &ObjectRef) -> Option<Text> {
     let pod = run.pods(stuck).ok()?.into_iter().next()?;
-    let mut statuses =
-        pod.status().init_container_statuses.iter().chain(&pod.status().container_statuses).flatten();
-    let (status, code) = statuses.find_map(|status| failure_code(status).map(|code| (status, code)))?;
+    let (status, code) = first_failure(pod.status())?;
     let has_ended = status.state.as_ref().is_some_and(|state| state.terminated.is_some());
     let node = pod.spec().node_name.clone()?;
     let container = PodContainer { pod: pod.id.object_key(), name: status.name.clone(), node };
@@ -37,6 +35,11 @@ async fn failed_container(run: &Run, stuck: &ObjectRef) -> Option<Text> {
         }
         None => text!("The container {name} exits with {code}, and its log is empty."),
     })
+}
+
+fn first_failure(pod: &PodStatus) -> Option<(&ContainerStatus, i32)> {
+    let mut statuses = pod.init_container_statuses.iter().chain(&pod.container_statuses).flatten();
+    statuses.find_map(|status| failure_code(status).map(|code| (status, code)))
 }
 
 /// The exit code of a container's last run, if that has failed and the container is not ready.

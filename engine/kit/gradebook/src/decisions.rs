@@ -55,7 +55,7 @@ impl Decision {
         })
     }
 
-    pub(crate) fn is_about(&self, lab: &str, student: &str, question: &Question) -> bool {
+    pub fn is_about(&self, lab: &str, student: &str, question: &Question) -> bool {
         self.lab.as_ref().is_none_or(|name| name == lab)
             && self.doubt == question.doubt
             && self.student.as_ref().is_none_or(|id| id == student)
@@ -64,7 +64,7 @@ impl Decision {
 
 impl Decisions {
     /// A damaged file is an error, because ignoring it would take grades back.
-    pub(crate) fn read(out: Option<&Path>, class: Option<&Path>) -> io::Result<Decisions> {
+    pub fn read(out: Option<&Path>, class: Option<&Path>) -> io::Result<Decisions> {
         let files = [out.map(|out| out.join(DECISIONS_IN_RESULTS)), class.map(|class| class.join(DECISIONS))];
         let mut chosen = Chosen::new();
         for file in files.iter().flatten() {
@@ -74,26 +74,26 @@ impl Decisions {
     }
 
     /// Returns the id of the reading that is chosen for a student's question.
-    pub(crate) fn about(&self, lab: &str, student: &str, question: &Question) -> Option<String> {
+    pub fn about(&self, lab: &str, student: &str, question: &Question) -> Option<String> {
         let given = self.for_this_run.iter().rfind(|decision| decision.is_about(lab, student, question));
         given.map(|decision| &decision.reading).or(self.chosen.get(&question.id)).cloned()
     }
 
     /// Like [`Decisions::about`], before the work is graded and the readings are known.
-    pub(crate) fn about_id(&self, lab: &str, student: &str, doubt: Doubt, id: String) -> Option<String> {
+    pub fn about_id(&self, lab: &str, student: &str, doubt: Doubt, id: String) -> Option<String> {
         self.about(lab, student, &Question { id, ..Question::new(doubt, Text::default(), Vec::new()) })
     }
 
-    pub(crate) fn choose(&mut self, question: &Question, reading: &str) {
+    pub fn choose(&mut self, question: &Question, reading: &str) {
         self.chosen.insert(question.id.clone(), reading.to_owned());
     }
 
-    pub(crate) fn add_for_this_run(&mut self, decision: Decision) {
+    pub fn add_for_this_run(&mut self, decision: Decision) {
         self.for_this_run.push(decision);
     }
 
     /// Stores all decisions in an output folder.
-    pub(crate) fn store_in_results(&self, out: &Path) -> io::Result<()> {
+    pub fn store_in_results(&self, out: &Path) -> io::Result<()> {
         if self.chosen.is_empty() {
             return Ok(());
         }

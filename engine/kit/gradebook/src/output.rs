@@ -20,12 +20,12 @@ pub struct Output {
 }
 
 impl Output {
-    pub(crate) fn new(access: Access) -> Output {
+    pub fn new(access: Access) -> Output {
         Output { access, kept: Arc::default() }
     }
 
     /// Replaces or removes files below a folder, in their order. A full disk changes none.
-    pub(crate) fn write(&self, folder: &Path, changes: Vec<FileChange>) -> io::Result<()> {
+    pub fn write(&self, folder: &Path, changes: Vec<FileChange>) -> io::Result<()> {
         self.write_together(vec![(folder.to_owned(), changes)], || Ok(())).map(drop)
     }
 
@@ -54,7 +54,7 @@ impl Output {
         Ok(changed)
     }
 
-    pub(crate) fn note_kept(&self, file: KeptFile) {
+    pub fn note_kept(&self, file: KeptFile) {
         self.kept.lock().push(file);
     }
 
@@ -74,11 +74,11 @@ pub fn describe_kept(file: &KeptFile) -> Text {
 }
 
 /// Shortens the list of a folder at the end of a run. The same results then have the same list.
-pub(crate) fn tidy_list(folder: &Path) {
+pub fn tidy_list(folder: &Path) {
     // The long list stays valid.
     let _ = shared_folder(folder).tidy_list();
 }
 
-pub(crate) fn shared_folder(path: &Path) -> SharedFolder {
+pub fn shared_folder(path: &Path) -> SharedFolder {
     SharedFolder::new(path, LIST)
 }

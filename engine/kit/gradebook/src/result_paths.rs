@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use labkit_sim::seed::fnv1a;
 
 /// The instructor's decisions and the teams of each lab, in the folder of `--out`.
-pub(crate) const DECISIONS_IN_RESULTS: &str = ".decisions.json";
-pub(crate) const TEAMS_IN_RESULTS: &str = ".teams";
+pub const DECISIONS_IN_RESULTS: &str = ".decisions.json";
+pub const TEAMS_IN_RESULTS: &str = ".teams";
 
 /// The pictures of the runs, in the folder of a lab.
 pub const PICTURES: &str = ".pictures";
@@ -15,7 +15,7 @@ pub const PICTURES: &str = ".pictures";
 const NAME_MAX: usize = 120;
 
 /// Returns the name of the subfolder. A lab named `reports` gets `reports_`, which cannot be a lab's name.
-pub(crate) fn folder_name(lab: &str) -> &str {
+pub fn folder_name(lab: &str) -> &str {
     if lab == "reports" { "reports_" } else { lab }
 }
 
@@ -31,7 +31,7 @@ pub fn picture_path(folder: &Path, student: &str) -> PathBuf {
 
 /// Derives a file name from a student's name. Letters and digits of any script, `-`, `_`, `.` and blanks stay, and
 /// other characters become %XX. A name that is too long is shortened and gets a hash.
-pub(crate) fn file_name(student: &str) -> String {
+pub fn file_name(student: &str) -> String {
     let mut name = String::new();
     for (index, c) in student.chars().enumerate() {
         if c.is_alphanumeric() || c == '-' || c == '_' || ((c == '.' || c == ' ') && index > 0) {

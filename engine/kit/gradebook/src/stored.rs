@@ -20,7 +20,7 @@ pub fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
 }
 
 /// Returns `None` if the file is missing or has another format. Only for results, which grading produces again.
-pub(crate) fn read_if_valid<T: DeserializeOwned>(path: &Path) -> Option<T> {
+pub fn read_if_valid<T: DeserializeOwned>(path: &Path) -> Option<T> {
     read_json(path).ok().flatten()
 }
 
@@ -32,6 +32,6 @@ pub fn lock(folder: &Path, name: &str) -> io::Result<File> {
 }
 
 /// Lists a folder. A path that is a file, is missing or cannot be read has no entries.
-pub(crate) fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+pub fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path())
 }

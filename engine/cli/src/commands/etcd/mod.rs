@@ -7,5 +7,5 @@ mod flags;
 mod member;
 
 pub use arguments::EtcdArguments;
-pub use flags::{EtcdCommandLine, translate};
+pub use flags::translate;
 pub use member::run;

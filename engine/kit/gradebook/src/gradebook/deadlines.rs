@@ -42,13 +42,7 @@ impl TeamTimes {
 
 impl Rules {
     /// Returns the share of its points that a student's file keeps after the late penalty. `decision` is the one about its time.
-    pub(crate) fn share_of_upload(
-        &self,
-        lab: &str,
-        student: &str,
-        source: &Source,
-        decision: Option<&str>,
-    ) -> f64 {
+    pub fn share_of_upload(&self, lab: &str, student: &str, source: &Source, decision: Option<&str>) -> f64 {
         let no_exception = Exception::default();
         let exception = self.exception(lab, student).unwrap_or(&no_exception);
         let mut deadlines = Deadlines::new(lab, &[], self);

@@ -172,7 +172,7 @@ impl StoredGradebook {
 
 impl Gradebook {
     /// Writes the gradebook, the feedback and the files for the learning platforms: all of them, or none.
-    pub(crate) fn write(
+    pub fn write(
         &self,
         destination: Destination<'_>,
         roster: &Roster,

@@ -37,7 +37,7 @@ pub struct AnswerSheet(BTreeMap<String, Marking>);
 
 /// The content of a sheet that a spreadsheet has saved.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct SavedSheet {
+pub struct SavedSheet {
     pub marks: AnswerSheet,
     /// Whether it has cells outside the columns that labkit writes.
     pub has_own_columns: bool,
@@ -125,7 +125,7 @@ impl AnswerSheet {
     pub const FILE: &str = "written-answers.csv";
 
     /// Reads the sheet as any spreadsheet saves it.
-    pub(crate) fn read(file: &str, bytes: &[u8]) -> Result<SavedSheet, Vec<Diagnostic>> {
+    pub fn read(file: &str, bytes: &[u8]) -> Result<SavedSheet, Vec<Diagnostic>> {
         let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
         let found = SEPARATORS.into_iter().find_map(|separator| Columns::find(table.records(separator)));
         let Some((columns, rows)) = found else {
@@ -189,24 +189,24 @@ impl AnswerSheet {
         self.0.insert(key.to_owned(), marking);
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// Sets the marks that another sheet has, and returns their number.
-    pub(crate) fn set_all(&mut self, other: &AnswerSheet) -> usize {
+    pub fn set_all(&mut self, other: &AnswerSheet) -> usize {
         self.0.extend(other.0.clone());
         other.0.len()
     }
 
     /// Returns the rows that differ from those of an earlier version of the sheet.
-    pub(crate) fn edits_since(&self, earlier: &AnswerSheet) -> AnswerSheet {
+    pub fn edits_since(&self, earlier: &AnswerSheet) -> AnswerSheet {
         let mut edits = self.clone();
         edits.0.retain(|key, marking| earlier.get(key) != *marking);
         edits
     }
 
-    pub(crate) fn remove_empty_rows(&mut self) {
+    pub fn remove_empty_rows(&mut self) {
         self.0.retain(|_, marking| *marking != Marking::default());
     }
 

@@ -51,7 +51,7 @@ static IMPORT: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"(?m)^import \{([^}]*)\} from .*\n").expect("the pattern is valid"));
 
 /// Returns the picture of a run as compressed JSON in Base64, or `None` if it has no frames or is too large.
-pub(crate) fn pack(excerpt: &Excerpt) -> Option<String> {
+pub fn pack(excerpt: &Excerpt) -> Option<String> {
     let picture = excerpt.picture(&Selection::default(), MESSAGES_MAX).ok()?;
     let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
     encoder.write_all(&serde_json::to_vec(&picture).ok()?).ok()?;

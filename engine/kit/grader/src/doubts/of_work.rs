@@ -1,8 +1,9 @@
 //! Finds the doubts that the report of one submission shows.
 
 use labkit_course::Lab;
+use labkit_gradebook::is_of_class;
 use labkit_reports::report::{
-    CheckReport, Doubt, Gains, GradedSubmission, Outcome, Question, Reading, Source, Stake, Unconfirmed,
+    CheckReport, Doubt, Gains, GradedSubmission, Outcome, Question, Reading, Stake, Unconfirmed,
 };
 use labkit_text::{Text, text};
 

@@ -396,26 +396,23 @@ impl MadeWith {
     }
 }
 
-impl GradedLab {
-    /// Reads the summaries of all labs that were graded into a folder, except for those in `skipped`.
-    pub fn read_all(out: &Path, skipped: &[&str]) -> io::Result<Vec<GradedLab>> {
-        let entries =
-            if out.is_dir() { fs::read_dir(out)?.collect::<io::Result<Vec<_>>>()? } else { Vec::new() };
-        let inner = entries.iter().filter(|entry| !skipped.iter().any(|lab| entry.file_name() == **lab));
-        let mut labs = Vec::new();
-        for folder in inner.map(fs::DirEntry::path).chain([out.to_owned()]) {
-            let path = folder.join("summary.json");
-            if !path.is_file() {
-                continue;
-            }
-            let Some(mut class) = read_json::<ClassReport>(&path)? else { continue };
-            // A copy of a lab's folder is not another lab.
-            let is_original = folder == out || folder.ends_with(folder_name(&class.lab));
-            if is_original && !skipped.contains(&class.lab.as_str()) {
-                class.submissions.iter_mut().for_each(upgrade::mark);
-                labs.push(GradedLab::new(class, Some(folder)));
-            }
+/// Reads the summaries of all labs that were graded into a folder, except for those in `skipped`.
+pub(crate) fn read_graded_labs(out: &Path, skipped: &[&str]) -> io::Result<Vec<GradedLab>> {
+    let entries = if out.is_dir() { fs::read_dir(out)?.collect::<io::Result<Vec<_>>>()? } else { Vec::new() };
+    let inner = entries.iter().filter(|entry| !skipped.iter().any(|lab| entry.file_name() == **lab));
+    let mut labs = Vec::new();
+    for folder in inner.map(fs::DirEntry::path).chain([out.to_owned()]) {
+        let path = folder.join("summary.json");
+        if !path.is_file() {
+            continue;
         }
-        Ok(labs)
+        let Some(mut class) = read_json::<ClassReport>(&path)? else { continue };
+        // A copy of a lab's folder is not another lab.
+        let is_original = folder == out || folder.ends_with(folder_name(&class.lab));
+        if is_original && !skipped.contains(&class.lab.as_str()) {
+            class.submissions.iter_mut().for_each(upgrade::mark);
+            labs.push(GradedLab::new(class, Some(folder)));
+        }
     }
+    Ok(labs)
 }

@@ -42,6 +42,7 @@ use crate::content::{self, LargeFiles};
 use crate::terms::Terms;
 use crate::variants::Claim;
 
+pub(crate) use earlier::read_graded_labs;
 pub(crate) use lab_folder::{ResultsFolder, lab_of_results};
 pub use located::LocatedSubmission;
 pub use upgrade::stamped_files;

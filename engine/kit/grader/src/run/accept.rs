@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
-use labkit_gradebook::GradedLab;
-
 use super::error::RunError;
 use super::host::Host;
 use super::inputs::Inputs;
 use super::options::RunOptions;
 use crate::acceptance::Acceptance;
+use crate::results::read_graded_labs;
 
 /// Stores the decisions on the command line, unless one of them is invalid.
 pub(super) fn store(host: &dyn Host, options: &RunOptions, inputs: &Inputs) -> Result<(), RunError> {
@@ -17,7 +16,7 @@ pub(super) fn store(host: &dyn Host, options: &RunOptions, inputs: &Inputs) -> R
         return Ok(());
     }
     let out = options.out.as_ref().expect("a decision requires an output folder");
-    let graded = GradedLab::read_all(out, &[]).map_err(|error| RunError::Read(out.to_owned(), error))?;
+    let graded = read_graded_labs(out, &[]).map_err(|error| RunError::Read(out.to_owned(), error))?;
     let mut writes = Vec::new();
     for decision in &decisions {
         let class = inputs.classes.iter().find(|(lab, _)| lab.name() == decision.lab);

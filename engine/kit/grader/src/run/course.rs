@@ -15,6 +15,7 @@ use super::edited::saved_too_late;
 use super::error::RunError;
 use super::inputs::Inputs;
 use super::lab::{LabRun, LabRuns, Run};
+use crate::results::read_graded_labs;
 
 /// The results of a whole run.
 pub struct CourseRun {
@@ -194,7 +195,7 @@ fn write_gradebook(
 /// Reads the labs in the folder of a gradebook that this run has not graded.
 fn earlier_labs(out: &Path, graded: &[GradedLab], inputs: &Inputs) -> io::Result<Vec<GradedLab>> {
     let skipped: Vec<&str> = graded.iter().map(|lab| lab.class.lab.as_str()).collect();
-    let mut labs = GradedLab::read_all(out, &skipped)?;
+    let mut labs = read_graded_labs(out, &skipped)?;
     let previous = inputs.context.previous.as_ref();
     for lab in &mut labs {
         let version = previous.and_then(|previous| previous.version_of(&lab.class.lab));

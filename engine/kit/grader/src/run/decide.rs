@@ -7,6 +7,7 @@ use labkit_text::{Text, text};
 use super::error::RunError;
 use super::host::Host;
 use super::options::RunOptions;
+use crate::results::read_graded_labs;
 
 /// A question of the previous run.
 struct Listed {
@@ -85,9 +86,7 @@ fn listed(options: &RunOptions, context: &Context) -> Result<Vec<Listed>, RunErr
     }
     let out = options.out.clone().unwrap_or_default();
     let mut all = Vec::new();
-    for GradedLab { class, .. } in
-        GradedLab::read_all(&out, &[]).map_err(|error| RunError::Read(out, error))?
-    {
+    for GradedLab { class, .. } in read_graded_labs(&out, &[]).map_err(|error| RunError::Read(out, error))? {
         for graded in &class.submissions {
             all.extend(graded.questions.iter().map(|question| listed(&class.lab, &graded.student, question)));
         }

@@ -13,14 +13,12 @@ use super::of_class;
 use super::options::RunOptions;
 use crate::class_folder::{POLICY, describe_problems, is_class_folder, roster_files, shown_path};
 
-impl SheetFile {
-    /// Reads the sheet in the output folder, which may have none.
-    pub(super) fn read(out: &Path) -> Result<SheetFile, RunError> {
-        let path = out.join(AnswerSheet::FILE);
-        let file = EditableFile::read(&path).map_err(|error| RunError::Read(path.clone(), error))?;
-        let saved = file.content().map(|content| AnswerSheet::read(&path.display().to_string(), content));
-        Ok(SheetFile { saved: saved.transpose().map_err(RunError::Invalid)?.unwrap_or_default(), file })
-    }
+/// Reads the sheet in the output folder, which may have none.
+pub(super) fn read_sheet(out: &Path) -> Result<SheetFile, RunError> {
+    let path = out.join(AnswerSheet::FILE);
+    let file = EditableFile::read(&path).map_err(|error| RunError::Read(path.clone(), error))?;
+    let saved = file.content().map(|content| AnswerSheet::read(&path.display().to_string(), content));
+    Ok(SheetFile { saved: saved.transpose().map_err(RunError::Invalid)?.unwrap_or_default(), file })
 }
 
 /// Reads the rosters and the policy, to notice a later change. A class server notices that by itself.
@@ -47,7 +45,7 @@ impl Inputs {
         }
         let (Some(out), Some(first)) = (&self.gradebook_folder, &self.sheet_file) else { return };
         // A sheet that cannot be used stays as it is, because it differs from the one that was read first.
-        let latest = match SheetFile::read(out) {
+        let latest = match read_sheet(out) {
             Ok(latest) => latest,
             Err(RunError::Invalid(problems)) => return self.warnings.push(describe_problems(&problems)),
             Err(_) => return,

@@ -18,7 +18,7 @@ use labkit_submissions::roster::table::TABLE_BYTES_MAX;
 use labkit_text::{Text, text};
 
 use super::decide::{self, NewDecision};
-use super::edited::read_sources;
+use super::edited::{read_sheet, read_sources};
 use super::error::RunError;
 use super::host::Host;
 use super::of_class;
@@ -180,7 +180,7 @@ impl Inputs {
                 .map_err(|error| RunError::Read(StoredGradebook::path(out), error))?,
             None => None,
         };
-        let sheet_file = options.out.as_deref().map(SheetFile::read).transpose()?;
+        let sheet_file = options.out.as_deref().map(read_sheet).transpose()?;
         let sheet = sheet_file.as_ref().map(|sheet| sheet.saved.marks.clone()).unwrap_or_default();
         // A pod runs as a user that the instructor is not.
         let access = if options.shards.is_some() { Access::Usual } else { Access::Private };
