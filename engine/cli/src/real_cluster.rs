@@ -1,10 +1,11 @@
-//! What the commands with `--cluster` have in common: their arguments, their refusals, and the errors of a real cluster.
+//! What the commands with `--cluster` have in common: their arguments and their refusals.
 
 use std::time::Duration;
 
 use clap::Args;
 use labkit_course::SimulatedPart;
 use labkit_local::course_files::{SelectedLab, course_files, with_folder};
+use labkit_local::daemon::cluster_failure;
 use labkit_real_cluster::{BUILD_SECONDS, BuildCommand, ClusterOptions, obstacles_to_grading, verify_claim};
 use labkit_screen::{Failure, Screen};
 
@@ -43,7 +44,7 @@ impl BuildArguments {
 pub fn prepare(options: &ClusterOptions) -> Result<(), Failure> {
     for context in &options.contexts {
         labkit_local::daemon::open_files::raise_limit();
-        verify_claim(context).map_err(|error| failure(context, &error))?;
+        verify_claim(context).map_err(|error| cluster_failure(context, &error))?;
     }
     Ok(())
 }
@@ -54,8 +55,6 @@ pub fn warn_about_build(screen: &Screen, options: &ClusterOptions, found: &Selec
         screen.warn(warning);
     }
 }
-
-pub use labkit_local::daemon::cluster_failure as failure;
 
 /// Refuses a lab that cannot be graded on a real cluster.
 pub fn require_portable(found: &SelectedLab) -> Result<(), Failure> {

@@ -1,12 +1,11 @@
 //! `labkit claim`: allows labkit to write to a real cluster, or takes that back.
 
 use clap::Args;
+use labkit_local::daemon::cluster_failure;
 use labkit_real_cluster::{DEFAULT_PROBE_IMAGE, claim, release};
 use labkit_screen::{Exit, Outcome, Screen};
 use labkit_text::text;
 use serde::Serialize;
-
-use crate::real_cluster::failure;
 
 #[derive(Debug, Args)]
 pub struct ClaimArguments {
@@ -33,7 +32,7 @@ pub fn run(screen: &Screen, arguments: &ClaimArguments) -> Outcome {
     let context = &arguments.context;
     if arguments.release {
         let notify = |notice: labkit_real_cluster::Notice| screen.print_error(notice.message(context));
-        release(context, &notify).map_err(|error| failure(context, &error))?;
+        release(context, &notify).map_err(|error| cluster_failure(context, &error))?;
         if screen.json {
             screen.print_json_line(&ClaimJson { context, claimed: false, version: None });
         } else {
@@ -41,7 +40,7 @@ pub fn run(screen: &Screen, arguments: &ClaimArguments) -> Outcome {
         }
         return Ok(Exit::Passed);
     }
-    let cluster = claim(context, &arguments.probe_image).map_err(|error| failure(context, &error))?;
+    let cluster = claim(context, &arguments.probe_image).map_err(|error| cluster_failure(context, &error))?;
     if screen.json {
         screen.print_json_line(&ClaimJson { context, claimed: true, version: Some(&cluster.version) });
         return Ok(Exit::Passed);

@@ -4,7 +4,7 @@
 //! - [`run`]: one run of `labkit grade`, which puts the other modules together.
 //! - `Download`: lists the submissions of a class. `CourseDownloads`: sorts many downloads by lab.
 //!   [`class_folder`] and [`class_work`]: the students of a class server, and the work that it has received.
-//! - `Class`: finds the student of each submission on the [`Roster`].
+//! - `Class`: finds the student of each submission on the roster.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
 //! - `terms`: a student's deadline and penalty, and the instructor's decision.
 //! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
@@ -59,8 +59,6 @@ pub use commands::serve_command;
 pub use download::ClassError;
 pub use grading::{Event, Grading};
 pub use history::counted_version;
-pub use labkit_submissions::printable::readable;
-pub use labkit_submissions::roster::{Enrollment, Roster, Student};
 pub use limits::Limits;
 pub use out_folder::remove_results;
 pub use pool::{Pool, StartError};

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use jiff::Timestamp;
 use labkit_files::{Access, replace};
-use labkit_grader::class_folder::lock;
+use labkit_gradebook::stored::lock;
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 

@@ -5,7 +5,8 @@ use std::io;
 
 use labkit_files::{Access, SharedFolder, replace, sync_parent};
 use labkit_gradebook::output::describe_kept;
-use labkit_grader::class_folder::{LINKS, Member, Members, STUDENT, STUDENT_COPY, lock};
+use labkit_gradebook::stored::lock;
+use labkit_grader::class_folder::{LINKS, Member, Members, STUDENT, STUDENT_COPY};
 use labkit_grader::remove_results;
 use labkit_reports::report::csv::{id_cell, line};
 use labkit_text::{Text, text};

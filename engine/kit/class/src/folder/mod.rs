@@ -17,7 +17,8 @@ use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use labkit_files::{Conflict, is_temporary};
-use labkit_grader::class_folder::{DECISIONS, GRADEBOOK, LINKS, MARKS, SETTINGS, SETTINGS_COPY, WORK};
+use labkit_gradebook::{DECISIONS, MARKS};
+use labkit_grader::class_folder::{GRADEBOOK, LINKS, SETTINGS, SETTINGS_COPY, WORK};
 
 pub use changes::{Author, Change};
 pub(crate) use settings::{Assistant, Settings};

@@ -8,10 +8,10 @@ mod yaml;
 use labkit_course::policy::GradingPolicy;
 use labkit_course::{MemoryFiles, PolicyFile};
 use labkit_gradebook::{KnownLab, Rules};
-use labkit_grader::Roster;
 use labkit_grader::class_folder::describe_problems;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::Document;
+use labkit_submissions::roster::Roster;
 use labkit_text::Text;
 
 pub(crate) use yaml::Edit;

@@ -130,7 +130,7 @@ fn number(value: f64) -> Value {
 #[cfg(test)]
 mod tests {
     use labkit_grader::class_folder::enrolled;
-    use labkit_grader::{Roster, Student};
+    use labkit_submissions::roster::{Roster, Student};
 
     use super::*;
 

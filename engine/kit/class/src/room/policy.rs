@@ -7,8 +7,8 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 
 use labkit_files::{Access, EditableFile, Replacement, replace};
-use labkit_grader::Roster;
 use labkit_grader::class_folder::{Member, enrolled, shown_path};
+use labkit_submissions::roster::Roster;
 use labkit_text::{Text, text};
 
 use super::{Room, Subject};

@@ -1,7 +1,7 @@
 //! Keeps the members of the class in step with its roster.
 
-use labkit_grader::Roster;
 use labkit_grader::class_folder::{describe_problems, follow_roster, read_roster};
+use labkit_submissions::roster::Roster;
 use labkit_text::text;
 
 use super::{Room, Subject};

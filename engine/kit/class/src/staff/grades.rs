@@ -3,7 +3,7 @@
 use std::fs;
 
 use labkit_gradebook::{Feedback, Row};
-use labkit_grader::Enrollment;
+use labkit_submissions::roster::Enrollment;
 use labkit_text::text;
 use warp::http::StatusCode;
 

@@ -6,7 +6,8 @@ use std::fs;
 use labkit_grader::class_folder::{
     Field, Member, describe_problems, follow_roster, roster_file, roster_files, shown_path,
 };
-use labkit_grader::{Enrollment, Roster, Student, class_work};
+use labkit_grader::class_work;
+use labkit_submissions::roster::{Enrollment, Roster, Student};
 use labkit_text::text;
 
 use super::Staff;

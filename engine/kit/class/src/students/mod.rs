@@ -12,7 +12,8 @@ use std::time::Instant;
 
 use jiff::Timestamp;
 use labkit_grader::class_folder::Member;
-use labkit_grader::{Student, readable};
+use labkit_submissions::printable::readable;
+use labkit_submissions::roster::Student;
 use labkit_text::text;
 use warp::http::StatusCode;
 

@@ -93,7 +93,7 @@ impl ExamSchedule {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Student;
+    use labkit_submissions::roster::Student;
 
     fn hour(hour: i64) -> Timestamp {
         Timestamp::from_second(3600 * hour).unwrap()

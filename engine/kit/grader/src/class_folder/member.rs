@@ -4,12 +4,13 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use jiff::{SignedDuration, Timestamp};
+use labkit_gradebook::stored::read_json;
 use labkit_submissions::roster::table::Table;
 use labkit_submissions::roster::{Enrollment, Student};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
-use super::{LINKS, STUDENT, STUDENT_COPY, WORK, read_json};
+use super::{LINKS, STUDENT, STUDENT_COPY, WORK};
 
 /// Length of a key, in hexadecimal digits.
 pub const KEY_LENGTH: usize = 16;

@@ -34,9 +34,6 @@ use labkit_text::{Language, Text};
 pub use downloads::enrolled;
 pub use enrollment::{Enrolled, Field, follow_roster};
 pub use exams::{ExamSchedule, Sitting, Window};
-pub use labkit_gradebook::DECISIONS;
-pub use labkit_gradebook::MARKS;
-pub use labkit_gradebook::stored::{lock, read_json};
 pub use member::{ExtraTimeChange, KEY_LENGTH, Member, Members};
 pub use settings::{check_settings, read_settings};
 

@@ -3,11 +3,12 @@
 use std::io;
 use std::path::Path;
 
+use labkit_gradebook::stored::read_json;
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use serde::de::DeserializeOwned;
 
-use super::{SETTINGS, SETTINGS_COPY, read_json};
+use super::{SETTINGS, SETTINGS_COPY};
 
 /// Reads the settings of a class. Also returns a warning if the settings come from the copy.
 pub fn read_settings<T: DeserializeOwned + Default>(class: &Path) -> io::Result<(T, Option<Text>)> {

@@ -4,13 +4,15 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 use labkit_files::set_aside;
+use labkit_gradebook::MARKS;
+use labkit_gradebook::stored::lock;
 use labkit_gradebook::{AnswerSheet, Context};
 use labkit_text::{Text, text};
 
 use super::error::RunError;
 use super::host::Host;
 use super::options::RunOptions;
-use crate::class_folder::{GOOD_POLICY, GRADEBOOK, MARKS, POLICY, is_class_folder, lock, shown_path};
+use crate::class_folder::{GOOD_POLICY, GRADEBOOK, POLICY, is_class_folder, shown_path};
 
 /// Locks the output folder if it is the gradebook of a class, which the class server also writes. Waits for the
 /// server's own run to end.
