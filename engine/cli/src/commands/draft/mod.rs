@@ -13,7 +13,6 @@ use labkit_draft::{
 use labkit_live::protocol::requests;
 use labkit_local::course_files::FolderFiles;
 use labkit_local::storage::LabState;
-use labkit_notation::document::decode;
 use labkit_notation::manifests::Manifests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, cannot_read};
 use labkit_submissions::manifests::FoundManifests;
@@ -21,6 +20,7 @@ use labkit_text::text;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::up::read_text;
 use crate::control::ask;
 use crate::demonstration::Stage;
 use crate::progress_bar::Progress;
@@ -136,11 +136,6 @@ fn write(
 fn attachments(assignment: &Path) -> Result<LabFiles, Failure> {
     let folder = FolderFiles::new(assignment.parent().unwrap_or(assignment));
     Ok(linked_files(&read_text(assignment)?, &folder))
-}
-
-fn read_text(path: &Path) -> Result<String, Failure> {
-    let bytes = std::fs::read(path).map_err(|error| cannot_read(path, &error))?;
-    decode(&path.display().to_string(), &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))
 }
 
 /// Reads the manifests at a path, without those in `other`. The solution may be inside the setup's folder, or the reverse.

@@ -19,7 +19,8 @@ use serde::Serialize;
 
 use crate::progress_bar::Progress;
 use crate::random::random_seed;
-use spec::{cluster_spec, read_kubeadm, read_text};
+pub(super) use spec::read_text;
+use spec::{cluster_spec, read_kubeadm};
 
 pub use arguments::UpArguments;
 
