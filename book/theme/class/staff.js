@@ -11,7 +11,7 @@ import { examBook, linkToLab, showFailure } from "./parts.js";
 
 /** A page sends a pulse every five seconds, but none while its student reads another tab. */
 const AWAY_SECONDS = 90;
-export const STUCK_MINUTES = 5;
+const STUCK_MINUTES = 5;
 const NAMES_KEY = "labkit-wall-hides-names";
 
 export class Staff {

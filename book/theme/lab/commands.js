@@ -7,7 +7,7 @@ import { element } from "../book/page.js";
 const SCRIPT = "main pre > code:is(:not([class*=language-]), .language-sh, .language-bash, .language-shell)";
 
 /** Splits a script into commands. Each part keeps its line ends. @param {string} script */
-export function splitCommands(script) {
+function splitCommands(script) {
   /** @type {string[]} */
   const commands = [];
   /** The word that ends the open here-document. @type {string | undefined} */
@@ -24,7 +24,7 @@ export function splitCommands(script) {
 }
 
 /** Removes a comment in the margin, and the `...` that stands for the reader's answer. @param {string} command */
-export const toType = (command) =>
+const toType = (command) =>
   command
     .trimEnd()
     .replace(/ {2,}# [^\n]*$/, "")

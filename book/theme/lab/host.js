@@ -19,7 +19,7 @@ export async function findHost() {
 }
 
 /** @returns {Promise<import("./connection").WorkerHost | null>} */
-export async function findWorkerHost() {
+async function findWorkerHost() {
   const engine = await findEngine();
   if (!engine) return null;
   return {

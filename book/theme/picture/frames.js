@@ -56,7 +56,7 @@ export function instanceOf(id) {
  * @param {Scene} scene
  * @param {Frame} frame
  */
-export function applyFrame(scene, frame) {
+function applyFrame(scene, frame) {
   for (const [id, part] of Object.entries(frame.set ?? {})) {
     if (part) scene.set(id, part);
     else scene.delete(id);

@@ -17,7 +17,7 @@ export function describeNextReview({ due, count }) {
 }
 
 /** @param {number} count */
-export const countItems = (count) => plural("{count} item", "{count} items", count);
+const countItems = (count) => plural("{count} item", "{count} items", count);
 
 /** @param {{ loaded: number, total: number }} bytes */
 export function describeDownload({ loaded, total }) {
