@@ -5,8 +5,10 @@
 //!   prints its help.
 //! - [`commands`]: one file per command, with its arguments.
 //! - [`control`]: connects a terminal to a running lab; [`console`]: connects it to a session on a node.
-//! - [`cluster_runs`]: an author's runs on real clusters.
+//! - [`real_cluster`]: what the commands with `--cluster` share. [`cluster_runs`]: an author's runs on real clusters.
+//! - [`demonstration`]: the state from which `labkit draft` writes a lab.
 //! - [`parallel`]: work on several labs at once. [`terminal`]: language, colours and width of the output.
+//!   [`progress_bar`]: the progress of long tasks. [`random`]: this computer's randomness.
 //!
 //! Invariants: `~/.kube/config` is never changed. An error message includes the next step. A lab that has ended leaves
 //! no process and no socket.

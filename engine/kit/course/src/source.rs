@@ -1,4 +1,4 @@
-//! Access to a course's files, on disk or embedded in the binary. `cli` implements both; this crate opens no files.
+//! Access to a course's files, on disk or embedded in the binary. `local` implements both; this crate opens no files.
 
 use std::collections::BTreeMap;
 use std::io;

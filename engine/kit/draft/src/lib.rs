@@ -1,4 +1,4 @@
-//! Writes a lab from a demonstration of it.
+//! Writes a lab from a demonstration of it, a scenario or a template.
 //!
 //! - `plan`: where the tasks of a demonstration begin and end. `assignment`: the title and the files of a task's text.
 //! - `work`: the author's commands and files, as steps. `typed` has the commands of kubectl as they were typed.

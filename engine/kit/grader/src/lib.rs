@@ -2,7 +2,8 @@
 //! resources.
 //!
 //! - [`run`]: one run of `labkit grade`, which puts the other modules together.
-//! - `Download`: lists the submissions of a class. `CourseDownloads`: sorts many downloads by lab.
+//! - `Download`: lists the submissions of a class. `CourseDownloads`: sorts many downloads by lab. `gradescope_export`:
+//!   the owners of the folders in an export.
 //!   [`class_folder`] and [`class_work`]: the students of a class server, and the work that it has received.
 //! - `Class`: finds the student of each submission on the roster.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
@@ -15,7 +16,7 @@
 //! - [`printing`]: shows a gradebook in a terminal.
 //! - `solution`: how a student's objects differ from those of the lab's solution.
 //! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions. `clusters`: grades what
-//!   a worker has read on real clusters.
+//!   a worker has read on real clusters. `commands`: grades a controller in another language.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; `grade_result`: its result; [`Limits`]: its resource limits.
 //!
 //! Invariants: a submission that crashes its process affects no other submission. The grade is what a fresh process

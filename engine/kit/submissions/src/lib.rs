@@ -1,5 +1,5 @@
-//! Finds a submission in a folder, a file or a ZIP file, in the many forms in which learning platforms, operating
-//! systems and browsers save it. `labkit grade` and `labkit run --submission` use it.
+//! Reads uploads and rosters. It finds a submission in a folder, a file or a ZIP file, in the many forms in which learning
+//! platforms, operating systems and browsers save it.
 //!
 //! - [`upload`]: decides which form of work an upload has. [`guesses`]: the encodings that were guessed on the way.
 //! - [`SubmissionFiles`]: a `submission.yaml` with its files. `recognition`: which files can be one. `choice`: which of

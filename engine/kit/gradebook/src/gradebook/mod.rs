@@ -6,7 +6,7 @@
 //! - [`versions`]: lists better work that does not count. [`pending`]: lists the failures of the grader.
 //! - [`questions`]: lists the doubts that the instructor has to decide.
 //! - [`lowered`]: lists the grades that an upgrade has lowered.
-//! - [`overview`]: what the class server shows of it.
+//! - [`overview`]: what the class server shows of it. [`class_terms`]: the decisions in a class folder.
 //! - [`files`]: the gradebook as CSV and JSON. [`exports`]: the files that platforms import. [`feedback`]: what students
 //!   read. [`platform`]: the grades that a platform already has.
 //!

@@ -1,4 +1,4 @@
-//! The objects that a lab's solution leaves in the cluster.
+//! The objects that a lab's solution leaves in the cluster. `comparison` compares a student's objects with them.
 
 mod comparison;
 
