@@ -19,11 +19,26 @@ fn encoded(encoding: &'static Encoding, text: &str) -> Vec<u8> {
     encoding.encode(text).0.into_owned()
 }
 
-/// Drafts a lab whose only point is for a ConfigMap with this word.
+const LAB: &str = "\
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: words}
+title: Words
+minutes: 10
+cluster: {etcd: {members: 1}, apiServer: {}}
+tasks:
+  - id: words
+    title: Words
+    checks:
+      - {id: word, title: The word, points: 1, has: {of: configmap/words, fields: {data: {word: WORD}}}}
+";
+
+/// Writes a lab whose only point is for a ConfigMap with this word.
 fn home_with_lab(word: &str) -> Home {
     let home = Home::new();
-    home.write("model/words.yaml", manifest(word));
-    run(&home, "new lab words --solution model --strict");
+    home.write("words/lab.yaml", LAB.replace("WORD", word));
+    home.write("words/README.md", "# Words\n\n{{task words}}\n");
+    home.write("words/solution/words.yaml", manifest(word));
     home
 }
 
