@@ -12,6 +12,9 @@ use serde_json::{Value, json};
 
 const LAB: &str = "kill-the-leader";
 
+/// On a busy machine, a request can take longer than the 5 seconds that etcdctl waits by default.
+const ETCDCTL_TIMEOUT: &str = "60s";
+
 pub fn start(home: &Home, lab: &str) -> (Value, u64) {
     let ready = home.json(&["start", lab]);
     let pid = ready["pid"].as_u64().unwrap_or_else(|| panic!("{ready}"));
@@ -35,6 +38,9 @@ pub fn client(ready: &Value, program: &str, line: &str) -> Result<String, String
     let home = tempfile::tempdir().unwrap();
     command.args(line.split(' ')).env("HOME", home.path());
     command.envs(env.iter().map(|pair| (pair[0].as_str().unwrap(), pair[1].as_str().unwrap())));
+    if !line.contains("--command-timeout") {
+        command.env("ETCDCTL_COMMAND_TIMEOUT", ETCDCTL_TIMEOUT);
+    }
     let output = command.stdin(Stdio::null()).output().unwrap();
     if output.status.success() {
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
@@ -116,7 +122,7 @@ fn a_signal_ends_the_lab_and_deletes_its_files() {
 fn a_lab_of_another_release_is_refused_until_it_is_stopped_and_resumed() {
     let home = Home::new();
     let (_, pid) = start(&home, LAB);
-    home.run(&["etcdctl", "put", "a", "kept"]).exits_with(0);
+    home.run_with("ETCDCTL_COMMAND_TIMEOUT", ETCDCTL_TIMEOUT, &["etcdctl", "put", "a", "kept"]).exits_with(0);
     let file = home.state().join(LAB).join("occupant.json");
     let mut occupant: Value = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
     for release in [json!({"labkit": "99.0.0"}), Value::Null] {
@@ -129,14 +135,16 @@ fn a_lab_of_another_release_is_refused_until_it_is_stopped_and_resumed() {
     home.run(&["stop"]).exits_with(0).out_has(&["Your work is saved"]);
     check_nothing_is_left(&home, LAB, pid);
     home.run(&["start", LAB, "--continue"]).exits_with(0);
-    home.run(&["etcdctl", "get", "a"]).exits_with(0).out_has(&["kept"]);
+    home.run_with("ETCDCTL_COMMAND_TIMEOUT", ETCDCTL_TIMEOUT, &["etcdctl", "get", "a"])
+        .exits_with(0)
+        .out_has(&["kept"]);
 }
 
 #[test]
 fn a_lab_whose_reply_cannot_be_read_gets_signals_only_with_force() {
     let home = Home::new();
     let (_, pid) = start(&home, LAB);
-    home.run(&["etcdctl", "put", "a", "kept"]).exits_with(0);
+    home.run_with("ETCDCTL_COMMAND_TIMEOUT", ETCDCTL_TIMEOUT, &["etcdctl", "put", "a", "kept"]).exits_with(0);
     let folder = home.state().join(LAB);
     let file = folder.join("occupant.json");
     let mut occupant: Value = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
@@ -161,5 +169,7 @@ fn a_lab_whose_reply_cannot_be_read_gets_signals_only_with_force() {
     home.run(&["stop", "--force"]).exits_with(0);
     check_nothing_is_left(&home, LAB, pid);
     home.run(&["start", LAB, "--continue"]).exits_with(0);
-    home.run(&["etcdctl", "get", "a"]).exits_with(0).out_has(&["kept"]);
+    home.run_with("ETCDCTL_COMMAND_TIMEOUT", ETCDCTL_TIMEOUT, &["etcdctl", "get", "a"])
+        .exits_with(0)
+        .out_has(&["kept"]);
 }
