@@ -240,6 +240,9 @@ fn a_terminal_uses_only_its_own_lab() {
 fn a_snapshot_of_the_first_release_can_be_restored() {
     let home = Home::new();
     tiny(&home);
+    // The snapshot belongs to the lab as that release had it.
+    let lab = home.read("tiny/lab.yaml").replace("labkit.dev/v1", "labkit.dev/v1alpha1");
+    home.write("tiny/lab.yaml", lab + "submission: {allow: [etcdctl]}\n");
     let released = include_bytes!("../samples/snapshot-released.json");
     home.write(".local/share/labkit/snapshots/tiny/sample.json", released);
     let ready = home.json(&["start", "./tiny", "--snapshot", "sample"]);
