@@ -12,9 +12,9 @@ export type Requests = {
   task: {
     task?: string | null;
     /** Include the folded commands. */
-    commands?: boolean;
+    commands: boolean;
     /** The client does not show the text, so the next `check` still treats the task as new. */
-    titleOnly?: boolean;
+    titleOnly: boolean;
   };
   /** Returns the runbook of the lab's page. */
   runbook: {};
@@ -89,7 +89,7 @@ export type Requests = {
     } | null;
   };
   /** Explains why an object such as `pod/web` is stuck, or else its latest event. With `history`, lists its writes. */
-  why: { object: string; namespace?: string | null; history?: boolean };
+  why: { object: string; namespace?: string | null; history: boolean };
   /** Returns the symptom of each object that is stuck. */
   stuck: { namespace?: string | null };
   /** Returns the scheduler's last decision about a pod. */
@@ -374,20 +374,22 @@ export type CheckResults = {
   currentTask: number | null;
   /** Whether the current task has changed since `check` or `task` last showed its text. */
   isNewTask: boolean;
+  /** Whether the student opens each task, but has not opened the current one. It has begun by itself, for example to repeat work after a reset. */
+  isUnopened: boolean;
   /** Whether the current task is finished, and the student has yet to open the next one. */
-  isWaiting?: boolean;
+  isWaiting: boolean;
   /** What the current task needs and does not have, each with the way to get there. Once its checks have passed, these are the steps that its text still has. */
-  missingSteps?: Array<Text>;
+  missingSteps: Array<Text>;
   /** Says that the student has broken a rule of the current task, or has deleted an object that it needs. */
   setback?: SetbackView | null;
   /** Whether the student has given up the drill. */
-  gaveUp?: boolean;
+  gaveUp: boolean;
   /** Whether the student has done something in the current task. */
-  isAttempted?: boolean;
+  isAttempted: boolean;
   bugs: Array<string>;
   exam?: ExamView | null;
   /** Checks that would get fewer points in grading, because the submission leaves out an action. */
-  lost?: Array<LostPoints>;
+  lost: Array<LostPoints>;
   /** Absent in the simulation. */
   cluster?: RealClusterView | null;
 };
@@ -431,7 +433,7 @@ export type CheckView = {
   /** Id of the question whose answer this check evaluates. */
   question?: string | null;
   /** Whether `labkit trial` can open the run of this check. */
-  isTrial?: boolean;
+  isTrial: boolean;
 };
 
 /** Result of a check. */
@@ -529,10 +531,10 @@ export type ExamView = {
   /** 0 if the time is up. */
   secondsLeft: number;
   /** The lab is a drill of `labkit drill --exam`. */
-  isPractice?: boolean;
+  isPractice: boolean;
   /** The tasks can be done in any order. */
-  anyOrder?: boolean;
-  allowsUndo?: boolean;
+  anyOrder: boolean;
+  allowsUndo: boolean;
 };
 
 /** A check that gets fewer points in grading than in the running lab. */
@@ -547,11 +549,11 @@ export type LostPoints = {
   /** `actual` in every language. */
   localizedActual: Text;
   /** Steps that succeeded in the running lab but failed in grading, with the error. */
-  failedSteps?: Array<string>;
+  failedSteps: Array<string>;
   /** The first step that had another result in grading. */
   divergence?: Divergence | null;
   /** Verbs and actions that the submission leaves out. */
-  leftOut?: Array<string>;
+  leftOut: Array<string>;
 };
 
 /** A step that had another result in a replay. */
@@ -599,7 +601,7 @@ export type TrialView = {
   /** Whether the trial ran in a new cluster instead of a copy. */
   isFresh: boolean;
   /** Whether it is the trial of a program. The summary of its timeline has the program's own messages and log. */
-  isProgram?: boolean;
+  isProgram: boolean;
   steps: Array<StepReport>;
   checks: Array<CheckView>;
   /** The reason why `checks` is empty. */
@@ -678,14 +680,14 @@ export type Hints = {
   /** All tasks have ended. */
   isComplete: boolean;
   /** The current task is finished, and the student has yet to open the next one. */
-  isWaiting?: boolean;
+  isWaiting: boolean;
   /** As in the results of the checks. */
-  missingSteps?: Array<Text>;
+  missingSteps: Array<Text>;
   /** The number of a task that the student has left unfinished. */
   taskToRetry?: number | null;
-  isOnRealCluster?: boolean;
+  isOnRealCluster: boolean;
   /** The student can give up, and read the explanation. */
-  canGiveUp?: boolean;
+  canGiveUp: boolean;
   /** A mistake that the hints do not allow for. */
   setback?: SetbackView | null;
 };
@@ -714,24 +716,24 @@ export type ExportedSubmission = {
   points?: number | null;
   pointsMax: number;
   /** Whether all checks pass in grading. Wrong answers may still have cost points. */
-  isSolved?: boolean;
+  isSolved: boolean;
   /** Says that the submission has earlier work instead of the current state, or why it does not. */
   earlierWork?: Text | null;
   /** Why grading may give fewer points. */
   pointsCaveat?: Text | null;
   /** Checks that get fewer points in grading than in the running lab. */
-  lost?: Array<LostPoints>;
+  lost: Array<LostPoints>;
   /** The first step that had another result in grading, whether or not that costs points. */
   divergence?: Divergence | null;
   /** Advice, if the work has no ID, or is an exam without the variants of the student's ID. */
   studentAdvice?: Text | null;
   /** Verbs that the lab does not allow, and actions that could not be recorded, with the number of each. */
-  leftOut?: Record<string, number>;
+  leftOut: Record<string, number>;
   exam?: ExamView | null;
   /** Number of tasks that the student has not started. */
   tasksLeft: number;
   /** The questions of an exam that have no answer. */
-  unanswered?: Array<string>;
+  unanswered: Array<string>;
 };
 
 /** The result of loading a program. Its texts can have several lines that quote the source. */
@@ -1204,12 +1206,7 @@ export type QuestionResult = {
 };
 
 /** A check that has failed. */
-export type Miss = {
-  title: Text;
-  found: Text;
-  /** A report of an earlier release has only `found`. */
-  finding?: Finding | null;
-};
+export type Miss = { title: Text; finding: Finding };
 
 export type ExamReply = { type: "drawExam"; attempt: ExamAttempt; questions: Array<DrawnQuestion> } | { type: "scoreExam"; score: ExamScore };
 
