@@ -80,6 +80,9 @@ pub mod timeline;
 pub mod upstream_flags;
 mod workstation;
 
+#[cfg(test)]
+use labkit_test_translations as _;
+
 pub use calls::{Call, CallEnd};
 pub use cluster::{BootError, Cluster, ComponentInfo, LocalNodePort};
 pub use container_programs::etcdctl::RealSleep;
