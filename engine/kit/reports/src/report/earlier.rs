@@ -106,8 +106,8 @@ mod tests {
     fn a_released_summary_shows_what_was_expected_and_found() {
         let stored = sample("0.1.0-f5be279c/class/grades/quiz/summary.json");
         let class = ClassReport::deserialize(&stored).unwrap();
-        assert_eq!(class.submissions[0].points, stored["submissions"][0]["points"]);
-        let (_, failed) = class.submissions[0].checks().find(|(_, check)| check.has_failed()).unwrap();
+        assert_eq!(class.submissions[1].points, stored["submissions"][1]["points"]);
+        let (_, failed) = class.submissions[1].checks().find(|(_, check)| check.has_failed()).unwrap();
         let comparison = failed.finding.comparison();
         assert_eq!(
             comparison.en,
