@@ -89,10 +89,10 @@ tasks:
   - id: last
 ";
 
-/// Returns the task and the key of each step that counts, and the answers.
+/// Returns the task and the key of each write that counts, and the answers.
 async fn counted(student: &Student) -> (Vec<String>, Value) {
     let submission = student.lab.session().export().await;
-    let steps = submission.steps.iter().map(|step| {
+    let steps = submission.steps.iter().filter(|step| step.etcdctl.is_some()).map(|step| {
         format!("{} {}", step.task.as_deref().unwrap(), json!(step)["etcdctl"].as_str().unwrap())
     });
     (steps.collect(), json!(submission.answers))
