@@ -252,6 +252,7 @@ const DIRECT_WRITERS: &[&str] = &[
     "kit/local/src/storage/saved/shared.rs",
     "kit/local/src/storage/shell_link.rs",
     // They lock, move or remove labkit's own files in the folder of a class or of grades.
+    "kit/class/src/folder/earlier.rs",
     "kit/class/src/folder/members.rs",
     "kit/class/src/folder/mod.rs",
     "kit/class/src/folder/sources.rs",
