@@ -35,7 +35,7 @@ fn a_straggler_is_graded_into_a_gradebook_with_its_policy() {
 
 /// The play removes line 15 of the scheduler's manifest. `built-in/` has the lab as it was released.
 #[test]
-fn an_edit_meets_the_lines_that_it_was_made_on() {
+fn thorough_an_edit_meets_the_lines_that_it_was_made_on() {
     let home = Home::with_samples("0.1.0-2718534");
     check_points(&home, "./built-in/boot-the-textbook", "plays/boot-the-textbook", "20261234", 24);
 }
