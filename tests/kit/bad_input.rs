@@ -174,7 +174,7 @@ fn any_continues_the_work_of_every_version() {
 }
 
 #[test]
-fn a_single_readme_is_used_for_both_languages() {
+fn thorough_a_single_readme_is_used_for_both_languages() {
     for (gone, left) in [("README.ko.md", Language::En), ("README.md", Language::Ko)] {
         let mut files = good();
         files.0.remove(&format!("good/{gone}"));

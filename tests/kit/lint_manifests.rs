@@ -175,7 +175,7 @@ fn a_summary_drops_the_least_telling_values_and_counts_them() {
 }
 
 #[test]
-fn a_bare_pod_must_not_repair_a_service() {
+fn thorough_a_bare_pod_must_not_repair_a_service() {
     let setup =
         "{kubectl: create deployment web --image=nginx}, {kubectl: create service clusterip shop --tcp=80}";
     let service = "{apiVersion: v1, kind: Service, metadata: {name: shop}, spec: {selector: {app: web}}}";
@@ -208,7 +208,7 @@ fn rules_that_cannot_fail_are_named() {
 }
 
 #[test]
-fn a_misspelled_user_is_named() {
+fn thorough_a_misspelled_user_is_named() {
     let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: robot}}";
     let checks = |user: &str| {
         format!(
@@ -229,7 +229,7 @@ fn a_decoy_may_earn_only_partial_credit() {
 }
 
 #[test]
-fn a_crash_must_not_be_repaired_by_sleeping() {
+fn thorough_a_crash_must_not_be_repaired_by_sleeping() {
     let crashing =
         WEB.replace("image: nginx, readinessProbe: {tcpSocket: {port: 80}}", "image: nginx, args: ['false']");
     let setup = format!("{{apply: {{manifest: {}}}}}, {{wait: 30s}}", serde_json::json!(crashing));

@@ -12,29 +12,23 @@ use libtest_mimic::{Arguments, Trial};
 use crate::changes;
 use crate::sample::Sample;
 
-/// The thorough tests that the quick run includes, so that each kind of test always runs.
+/// The thorough tests that the quick run includes, so that a fault in the code of these tests shows early.
 const ALSO_QUICK: &[&str] = &[
     "labs::keep-it-running::submissions",
     "labs::keep-it-running::page",
     "labs::keep-it-running::resume_after_hours",
     "labs::lost-update::submissions",
     "labs::lost-update::page",
-    "labs::leader-election::sleep",
     "labs::leases-and-locks::sleep",
     "readmes::the-first-pod::real_clients",
-    "readmes::kill-the-leader::real_clients",
-    "readmes::apply-twice::real_clients",
     "readmes::run-a-pod::built_in_clients",
-    "readmes::leases-and-locks::built_in_clients",
     "readmes::be-the-scheduler::built_in_clients",
     "readmes::rest-by-curl::workstation",
-    "readmes::restore-a-snapshot::workstation",
     "readmes::who-are-you::workstation",
     "drills::main::etcd-manifest::why",
     "drills::main::role-verb::why",
     "drills::reports::hung-job::resume",
     "drills::reports::suspended::lint",
-    "drills::reports::suspended::sleep",
     #[cfg(target_os = "linux")]
     "own_kubectl::pages::session-3/apply-twice",
     #[cfg(target_os = "linux")]

@@ -198,7 +198,7 @@ fn chromium(home: &Home, address: &str) -> Command {
 
 /// Opens the files of the book, without a server.
 #[test]
-fn chromium_shows_a_picture_and_slides() {
+fn thorough_chromium_shows_a_picture_and_slides() {
     if !has("chromium") {
         return;
     }
@@ -224,7 +224,7 @@ fn chromium_shows_a_picture_and_slides() {
 
 /// The script also checks that markup stays text, that endless output can be interrupted, and that work survives a reload.
 #[test]
-fn a_lab_is_played_in_its_page_and_the_download_earns_full_marks() {
+fn thorough_a_lab_is_played_in_its_page_and_the_download_earns_full_marks() {
     if !(has("chromium") && has("node")) {
         return;
     }

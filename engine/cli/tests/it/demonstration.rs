@@ -9,7 +9,7 @@ fn type_in(home: &Home, line: &str) -> CommandOutput {
 }
 
 #[test]
-fn a_demonstration_becomes_a_lab_and_keeps_the_authors_edits() {
+fn thorough_a_demonstration_becomes_a_lab_and_keeps_the_authors_edits() {
     let home = Home::new();
     home.write("prices.yaml", PRICES);
     home.run(&["new", "lab", "shop", "--demonstrate"]).exits_with(0);

@@ -140,7 +140,7 @@ fn is_temporary(path: &str) -> bool {
 }
 
 #[test]
-fn grading_resumes_after_ctrl_c() {
+fn thorough_grading_resumes_after_ctrl_c() {
     let home = Home::new();
     vault(&home);
     let slow = format!("{HEAD}steps:\n{}", "  - fastForward: 1h\n".repeat(2));

@@ -153,7 +153,7 @@ fn a_class_is_graded_on_a_cluster_and_does_not_share_grades_with_the_simulation(
 }
 
 #[test]
-fn each_submission_runs_its_own_build() {
+fn thorough_each_submission_runs_its_own_build() {
     let home = Home::new();
     let clusters = Clusters::start(&home, &[("a", &home)]);
     write_lab(&home, "program", PROGRAM, POD);
@@ -208,7 +208,7 @@ fn a_build_gets_only_the_variables_that_the_instructor_names() {
 }
 
 #[test]
-fn lint_compares_each_verdict_and_builds_the_solutions_program_for_the_others() {
+fn thorough_lint_compares_each_verdict_and_builds_the_solutions_program_for_the_others() {
     let home = Home::new();
     let clusters = Clusters::start(&home, &[("a", &home)]);
     write_lab(&home, "program", PROGRAM, POD);

@@ -135,7 +135,7 @@ fn a_repository_is_graded_by_its_manifests_and_the_report_names_the_others() {
 }
 
 #[test]
-fn a_repository_serves_as_the_model_solution() {
+fn thorough_a_repository_serves_as_the_model_solution() {
     let home = Home::new();
     write_repository(&home, "model");
     home.run(&["new", "lab", "menu", "--solution", "model"]).exits_with(0);
@@ -180,7 +180,7 @@ fn a_student_sees_the_file_and_the_line() {
 }
 
 #[test]
-fn manifests_serve_as_right_and_wrong_solutions() {
+fn thorough_manifests_serve_as_right_and_wrong_solutions() {
     let home = home_with_lab();
     let both = format!("{NAMESPACE}---\n{DEPLOYMENT}");
     home.write("menu/right/other-label.yaml", both.replace("app: menu", "tier: front"));
@@ -199,7 +199,7 @@ fn the_names_of_files_do_not_cost_points() {
 }
 
 #[test]
-fn a_solution_of_manifests_can_declare_what_is_equivalent() {
+fn thorough_a_solution_of_manifests_can_declare_what_is_equivalent() {
     let home = home_with_lab();
     home.write(
         "menu/solution/submission.yaml",

@@ -91,7 +91,7 @@ fn a_course_needs_no_english() {
 }
 
 #[test]
-fn no_translation_is_dropped_in_silence() {
+fn thorough_no_translation_is_dropped_in_silence() {
     let home = course(&[]);
     home.run(&["new", "lab", "second", "--dir", "notes"]).exits_with(0);
     for tag in ["pt-BR", "zh_CN", "JA", "old", "en"] {

@@ -104,7 +104,7 @@ fn a_lab_can_be_started_used_and_stopped() {
 }
 
 #[test]
-fn a_signal_ends_the_lab_and_deletes_its_files() {
+fn thorough_a_signal_ends_the_lab_and_deletes_its_files() {
     let home = Home::new();
     let (_, pid) = start(&home, LAB);
     send_signal(pid, Signal::SIGTERM);

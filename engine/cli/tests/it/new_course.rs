@@ -11,7 +11,7 @@ fn build(home: &Home) {
 }
 
 #[test]
-fn a_new_course_has_one_language_and_its_own_book() {
+fn thorough_a_new_course_has_one_language_and_its_own_book() {
     for (language, other, task, begin) in
         [("en", "ko", "Two replicas", "first page"), ("ko", "en", "레플리카 두 개", "첫 페이지")]
     {

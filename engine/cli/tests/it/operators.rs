@@ -27,7 +27,7 @@ fn trial(home: &Home, command: &[&str]) -> CommandOutput {
 }
 
 #[test]
-fn a_controller_on_kopf_passes_a_trial_of_the_course() {
+fn thorough_a_controller_on_kopf_passes_a_trial_of_the_course() {
     let Some(kopf) = installed_client("LABKIT_KOPF") else { return };
     let solution =
         concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs/session-8/write-a-controller/solution/websites.py");
@@ -67,7 +67,7 @@ fn a_command_is_crashed_after_its_write_and_the_run_can_be_opened() {
 }
 
 #[test]
-fn without_a_lab_the_runs_are_compared() {
+fn thorough_without_a_lab_the_runs_are_compared() {
     if !has("python3") {
         return;
     }

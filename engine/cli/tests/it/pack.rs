@@ -3,7 +3,7 @@
 use crate::home::Home;
 
 #[test]
-fn packed_labs_work_without_solutions() {
+fn thorough_packed_labs_work_without_solutions() {
     let home = Home::new();
     home.run(&["pack"]).exits_with(2).err_has(&["--student"]);
     home.run(&["pack", "--student", "--out", "handout"]).exits_with(0).out_has(&["cd handout"]);
@@ -272,7 +272,7 @@ fn an_exam_whose_start_is_lost_has_no_time_left() {
 }
 
 #[test]
-fn built_in_labs_are_packed_as_exams_with_a_warning() {
+fn thorough_built_in_labs_are_packed_as_exams_with_a_warning() {
     let home = Home::new();
     home.run(&["pack", "2.4", "black-friday", "--exam", "--out", "exam"])
         .exits_with(0)

@@ -71,7 +71,7 @@ fn solve(home: &Home, lab: &str) -> String {
 }
 
 #[test]
-fn in_a_week_misses_return_and_right_answers_return_later() {
+fn thorough_in_a_week_misses_return_and_right_answers_return_later() {
     let home = course();
     home.run(&["review"]).exits_with(0).out_has(&["Nothing to review"]);
     let line = "labkit quiz 1 a; labkit etcdctl put door ajar; labkit hint; labkit etcdctl put door open; labkit check";

@@ -65,7 +65,7 @@ fn watch_prints_each_change_and_ends_with_the_last_task() {
 }
 
 #[test]
-fn watch_continues_after_a_reset_and_ends_with_ctrl_c() {
+fn thorough_watch_continues_after_a_reset_and_ends_with_ctrl_c() {
     let home = Home::new();
     let (before, _) = start(&home, LAB);
     let mut child = home.command(&["watch", "--json"]).stdout(Stdio::piped()).spawn().unwrap();
@@ -138,7 +138,7 @@ fn time_is_paused_and_stepped_while_clients_are_served() {
 }
 
 #[test]
-fn the_timeline_can_be_filtered_and_shows_old_revisions() {
+fn thorough_the_timeline_can_be_filtered_and_shows_old_revisions() {
     let home = Home::new();
     home.run(&["timeline"]).exits_with(2).err_has(&["labkit shell"]);
     home.run(&["run", LAB, "--solution"]).exits_with(0);
@@ -378,7 +378,7 @@ fn watch_accepts_keys() {
 
 /// Runs a whole session in a terminal: start, check, watch, hint, clock, reset.
 #[test]
-fn a_session_fits_80_and_40_columns_in_both_languages() {
+fn thorough_a_session_fits_80_and_40_columns_in_both_languages() {
     if !has("tmux") {
         return;
     }

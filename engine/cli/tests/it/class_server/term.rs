@@ -77,7 +77,7 @@ fn the_wall_groups_the_students_by_their_findings() {
 }
 
 #[test]
-fn students_stay_themselves_through_corrections_drops_and_merges() {
+fn thorough_students_stay_themselves_through_corrections_drops_and_merges() {
     let term = Term::start("--roster roster.csv").with_zeros();
     let (one, two, three) = ["1001", "1002", "1003"].map(|id| token_of(&term.home, id)).into();
     term.order("override", json!({"key": &one[..16], "lab": "essay", "exception": {"points": 12, "excused": false}, "timeZone": "UTC"}));
@@ -163,7 +163,7 @@ fn grades_and_overrides_stay_with_their_students_when_numbers_change_hands() {
 }
 
 #[test]
-fn the_wall_and_the_files_change_one_policy_and_one_set_of_marks() {
+fn thorough_the_wall_and_the_files_change_one_policy_and_one_set_of_marks() {
     let term = Term::start("").with_zeros();
     let policy = term.home.read("class/grading.yaml") + "# The end\n";
     term.home.write("class/grading.yaml", policy.replace("weight: 2", "weight: two"));
@@ -275,7 +275,7 @@ fn a_make_up_opens_an_exam_only_for_its_students() {
 }
 
 #[test]
-fn the_wall_shows_whose_grades_a_change_would_change_and_changes_nothing() {
+fn thorough_the_wall_shows_whose_grades_a_change_would_change_and_changes_nothing() {
     let term = Term::start("");
     let gradebook = term.gradebook();
     let policy = term.home.read("class/grading.yaml");

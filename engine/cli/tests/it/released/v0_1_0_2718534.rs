@@ -66,7 +66,7 @@ fn a_drill_from_own_causes_is_graded_and_restored() {
 }
 
 #[test]
-fn work_in_the_built_in_course_keeps_its_points() {
+fn thorough_work_in_the_built_in_course_keeps_its_points() {
     let home = Home::new();
     let play = format!("{SAMPLES}/0.1.0-2718534/plays/drill-33");
     assert_eq!(home.json(&["run", "drill-33", "--submission", &play, "--student", "20260001"])["points"], 20);

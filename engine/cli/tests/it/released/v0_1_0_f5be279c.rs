@@ -24,7 +24,7 @@ fn played_submissions_keep_their_points() {
 }
 
 #[test]
-fn a_program_keeps_its_points() {
+fn thorough_a_program_keeps_its_points() {
     check_play("write-a-controller", "mina", 24);
 }
 

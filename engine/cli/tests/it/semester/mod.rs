@@ -221,7 +221,7 @@ fn a_class_on_moodle_gets_its_grades_for_a_semester() {
 }
 
 #[test]
-fn a_class_on_gradescope_gets_its_grades_for_a_semester() {
+fn thorough_a_class_on_gradescope_gets_its_grades_for_a_semester() {
     let gradebook = lines(&semester(Platform::Gradescope), "grades/gradebook.csv");
     assert_eq!(
         gradebook[0],
@@ -232,6 +232,6 @@ fn a_class_on_gradescope_gets_its_grades_for_a_semester() {
 }
 
 #[test]
-fn a_class_on_github_classroom_gets_its_grades_for_a_semester() {
+fn thorough_a_class_on_github_classroom_gets_its_grades_for_a_semester() {
     assert!(!semester(Platform::GitHub).path().join("grades/import").exists());
 }

@@ -45,7 +45,7 @@ fn a_value_is_free_until_its_check_is_turned_on() {
 }
 
 #[test]
-fn links_are_required() {
+fn thorough_links_are_required() {
     let lab = lenient(SHOP);
     for (right, wrong, failed) in [
         ("[{name: html, mountPath: /srv/html}]", "[]", &["deployment-mounts-configmap"][..]),
@@ -57,7 +57,7 @@ fn links_are_required() {
 }
 
 #[test]
-fn a_probe_and_the_type_of_a_service_are_required() {
+fn thorough_a_probe_and_the_type_of_a_service_are_required() {
     let probe = "readinessProbe: {tcpSocket: {port: 8080}}";
     let solution = SHOP
         .replace("env: [{name: MODE, value: fast}]", probe)
@@ -107,7 +107,7 @@ fn one_check_requires_the_namespace_of_all_objects() {
 }
 
 #[test]
-fn an_ingress_may_use_any_address_and_needs_no_dead_route() {
+fn thorough_an_ingress_may_use_any_address_and_needs_no_dead_route() {
     let lab = lenient(&(SHOP.to_owned() + &ingress(&[("/shop", "front"), ("/old", "gone")])));
     let other = SHOP.to_owned() + &ingress(&[("/store", "front")]).replace("tea.example", "mine.example");
     lab.check_manifests(&other, &[]);
@@ -117,7 +117,7 @@ fn an_ingress_may_use_any_address_and_needs_no_dead_route() {
 }
 
 #[test]
-fn a_helper_pod_and_objects_that_lead_nowhere_are_not_required() {
+fn thorough_a_helper_pod_and_objects_that_lead_nowhere_are_not_required() {
     let extras = "---\n{apiVersion: v1, kind: Pod, metadata: {name: client}, spec: {containers: [{name: client, image: nginx}]}}\n\
         ---\n{apiVersion: v1, kind: Service, metadata: {name: old}, spec: {selector: {app: old}, ports: [{port: 80}]}}\n";
     let lab = lenient(&format!("{SHOP}{extras}{}", ingress(&[("/", "gone")])));

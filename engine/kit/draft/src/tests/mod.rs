@@ -213,7 +213,7 @@ fn a_repair_is_graded_by_its_outcome() {
 }
 
 #[test]
-fn a_repair_must_keep_the_other_values() {
+fn thorough_a_repair_must_keep_the_other_values() {
     let pod = |port: u16| {
         format!(
             "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web}}, spec: {{selector: {{matchLabels: {{app: web}}}}, \
@@ -371,7 +371,7 @@ fn a_recording_keeps_the_typed_commands() {
 }
 
 #[test]
-fn a_policy_is_graded_by_its_traffic() {
+fn thorough_a_policy_is_graded_by_its_traffic() {
     let setup = commands(&["run db --image=nginx", "run app --image=nginx"]);
     let policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: app}, spec: {policyTypes: [Egress], \
                   podSelector: {matchLabels: {run: app}}, egress: [{to: [{podSelector: {matchLabels: {run: db}}}], ports: [{port: 80}]}]}}";
@@ -386,7 +386,7 @@ fn a_policy_is_graded_by_its_traffic() {
 }
 
 #[test]
-fn an_ingress_is_graded_by_where_its_requests_arrive() {
+fn thorough_an_ingress_is_graded_by_where_its_requests_arrive() {
     let setup = commands(&["create deployment shop --image=nginx", "create deployment api --image=nginx"]);
     let work = |shop: &str, api: &str| {
         [

@@ -26,7 +26,7 @@ async fn output(student: &Student, line: &str) -> String {
 }
 
 #[test]
-fn a_filtered_timeline_says_how_many_messages_it_omits() {
+fn thorough_a_filtered_timeline_says_how_many_messages_it_omits() {
     play(LAB, None, async |student| {
         student.put("b", b"x").await;
         for _ in 0..800 {
