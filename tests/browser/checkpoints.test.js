@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { launch, serveFolder, TIMEOUT_MS } from "./browser.js";
+import { THOROUGH } from "./depth.js";
 import { pageOf, SITE } from "./site.js";
 import { waitUntilStored } from "./stored.js";
 import { Student } from "./student.js";
@@ -21,7 +22,7 @@ function countReplays() {
   };
 }
 
-test("a reload and an undo need no replay, and a damaged checkpoint loses nothing", async (context) => {
+test("a reload and an undo need no replay, and a damaged checkpoint loses nothing", THOROUGH, async (context) => {
   const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
   context.after(() => browser.close().then(site.close));
   const page = await browser.newPage();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
+import { THOROUGH } from "./depth.js";
 import { SITE } from "./site.js";
 import { Student } from "./student.js";
 
@@ -33,59 +34,63 @@ async function studentWith(records) {
   return new Student(page);
 }
 
-test("a practice exam keeps the work in each question, explains a miss, and reopens its cluster", async () => {
-  const student = await studentWith({ seen: RELEASED.seen });
-  const { page } = student;
-  await student.press("Start an exam");
-  await student.sees("h1", "Question 1 of 16");
-  const [key, text] = await storedPaper(page);
-  /** @type {{ questions: { lab: string, domain: number }[] }} */
-  const paper = JSON.parse(text);
-  assert.equal(new Set(paper.questions.map(({ lab }) => lab)).size, 16);
-  assert.equal(new Set(paper.questions.map(({ domain }) => domain)).size, 5);
-  const hasUnseen = paper.questions.some(({ lab }) => lab === "q-shared-files");
-  assert.ok(hasUnseen, "the only question on storage that the reader has not seen is drawn");
+test(
+  "a practice exam keeps the work in each question, explains a miss, and reopens its cluster",
+  THOROUGH,
+  async () => {
+    const student = await studentWith({ seen: RELEASED.seen });
+    const { page } = student;
+    await student.press("Start an exam");
+    await student.sees("h1", "Question 1 of 16");
+    const [key, text] = await storedPaper(page);
+    /** @type {{ questions: { lab: string, domain: number }[] }} */
+    const paper = JSON.parse(text);
+    assert.equal(new Set(paper.questions.map(({ lab }) => lab)).size, 16);
+    assert.equal(new Set(paper.questions.map(({ domain }) => domain)).size, 5);
+    const hasUnseen = paper.questions.some(({ lab }) => lab === "q-shared-files");
+    assert.ok(hasUnseen, "the only question on storage that the reader has not seen is drawn");
 
-  // The test knows how to answer only this question.
-  paper.questions[1] = { lab: "q-app-settings", domain: 3 };
-  paper.questions[0] = paper.questions[2];
-  await page.evaluate(([key, text]) => localStorage.setItem(key, text), [key, JSON.stringify(paper)]);
-  await student.press("Next");
-  await student.sees(".lab-task-bar", "Question 2 of 16");
-  await student.sees(".practice-question", /REGION=(north|south|east|west)/);
-  await student.waitForPrompt();
-  const question = await page.locator(".practice-question").innerText();
-  const [, namespace, region, timeout] = question.match(/namespace (\w+).*REGION=(\w+).*TIMEOUT=(\w+)/s) ?? [];
-  const entries = `--from-literal=REGION=${region} --from-literal=TIMEOUT=${timeout}`;
-  await student.run(`kubectl create configmap settings -n ${namespace} ${entries}`);
-  await student.press("Flag for later");
+    // The test knows how to answer only this question.
+    paper.questions[1] = { lab: "q-app-settings", domain: 3 };
+    paper.questions[0] = paper.questions[2];
+    await page.evaluate(([key, text]) => localStorage.setItem(key, text), [key, JSON.stringify(paper)]);
+    await student.press("Next");
+    await student.sees(".lab-task-bar", "Question 2 of 16");
+    await student.sees(".practice-question", /REGION=(north|south|east|west)/);
+    await student.waitForPrompt();
+    const question = await page.locator(".practice-question").innerText();
+    const [, namespace, region, timeout] = question.match(/namespace (\w+).*REGION=(\w+).*TIMEOUT=(\w+)/s) ?? [];
+    const entries = `--from-literal=REGION=${region} --from-literal=TIMEOUT=${timeout}`;
+    await student.run(`kubectl create configmap settings -n ${namespace} ${entries}`);
+    await student.press("Flag for later");
 
-  await page.goto(`${site.url}en/exam.html`);
-  await page.getByText("Continue the exam").click();
-  await student.waitForPrompt();
-  await student.run(`kubectl get configmap settings -n ${namespace} -o jsonpath='{.data.REGION}!'`);
-  await student.reads(`${region}!`);
-  await student.sees(".lab-countdown", /1:5\d:\d\d left/);
+    await page.goto(`${site.url}en/exam.html`);
+    await page.getByText("Continue the exam").click();
+    await student.waitForPrompt();
+    await student.run(`kubectl get configmap settings -n ${namespace} -o jsonpath='{.data.REGION}!'`);
+    await student.reads(`${region}!`);
+    await student.sees(".lab-countdown", /1:5\d:\d\d left/);
 
-  await student.press("End the exam");
-  await student.sees("dialog", "Flagged: 2");
-  await student.press("Show the report");
-  await student.sees(".practice-verdict", "You did not pass: 1%");
-  const settings = page.locator(".practice-result", { hasText: "2. Application settings" });
-  await settings.evaluate((row) => row.setAttribute("open", ""));
-  await student.sees(".practice-result", /Application settings.*1 \/ 6.*The Secret has the key token.*envFrom/s);
-  await student.sees(".practice-result .finding", /secret\/access.*found\s*nothing/s);
-  assert.equal(await page.locator(".finding button").count(), 0, "the report has no terminal");
-  await page.locator(".practice-results:not([aria-busy])").waitFor();
-  const unopened = await page.locator(".practice-result").last().textContent();
-  assert.match(unopened ?? "", /^16\. .+Not opened.*What was asked.+How to solve it.+/s);
-  assert.doesNotMatch((await page.locator(".practice-results").textContent()) ?? "", /\$\{|\*\*\*/);
+    await student.press("End the exam");
+    await student.sees("dialog", "Flagged: 2");
+    await student.press("Show the report");
+    await student.sees(".practice-verdict", "You did not pass: 1%");
+    const settings = page.locator(".practice-result", { hasText: "2. Application settings" });
+    await settings.evaluate((row) => row.setAttribute("open", ""));
+    await student.sees(".practice-result", /Application settings.*1 \/ 6.*The Secret has the key token.*envFrom/s);
+    await student.sees(".practice-result .finding", /secret\/access.*found\s*nothing/s);
+    assert.equal(await page.locator(".finding button").count(), 0, "the report has no terminal");
+    await page.locator(".practice-results:not([aria-busy])").waitFor();
+    const unopened = await page.locator(".practice-result").last().textContent();
+    assert.match(unopened ?? "", /^16\. .+Not opened.*What was asked.+How to solve it.+/s);
+    assert.doesNotMatch((await page.locator(".practice-results").textContent()) ?? "", /\$\{|\*\*\*/);
 
-  await settings.getByRole("button", { name: "Reopen your cluster" }).click();
-  await student.sees(".lab-points", "1 / 6");
-  await student.sees(".practice-question", `REGION=${region}`);
-  assert.deepEqual(student.errors, []);
-});
+    await settings.getByRole("button", { name: "Reopen your cluster" }).click();
+    await student.sees(".lab-points", "1 / 6");
+    await student.sees(".practice-question", `REGION=${region}`);
+    assert.deepEqual(student.errors, []);
+  },
+);
 
 test("an exam of release 02971a1e continues, and shows its report before a new one can replace it", async () => {
   const attempt = { ...RELEASED.paper.attempt, started: new Date().toISOString().replace(/\.\d+/, "") };
@@ -109,7 +114,7 @@ test("an exam of release 02971a1e continues, and shows its report before a new o
   assert.deepEqual(student.errors, []);
 });
 
-test("the result of a drill is kept for the record, like that of a question", async () => {
+test("the result of a drill is kept for the record, like that of a question", THOROUGH, async () => {
   const attempt = { ...RELEASED.paper.attempt, started: new Date().toISOString().replace(/\.\d+/, "") };
   const student = await studentWith({ paper: { ...RELEASED.paper, attempt } });
   const { page } = student;

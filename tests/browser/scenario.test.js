@@ -8,6 +8,7 @@ import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { launch, serveFolder } from "./browser.js";
+import { THOROUGH } from "./depth.js";
 import { buildBook, labkit } from "./site.js";
 import { Student } from "./student.js";
 
@@ -23,7 +24,7 @@ async function bookWithScenario(home) {
   return join(home, "site");
 }
 
-test("an imported scenario is solved with its clickable commands, on its node", async (context) => {
+test("an imported scenario is solved with its clickable commands, on its node", THOROUGH, async (context) => {
   const home = await mkdtemp(join(tmpdir(), "labkit-"));
   context.after(() => rm(home, { recursive: true }));
   const site = await serveFolder(await bookWithScenario(home));

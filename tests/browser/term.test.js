@@ -66,7 +66,7 @@ async function setDeadline(staff, due) {
   await staff.page.getByLabel("Deadline", { exact: true }).fill(due);
 }
 
-test("a term runs from the roster to a released grade and a make-up", async (context) => {
+test("a term runs from the roster to a released grade and a make-up", THOROUGH, async (context) => {
   const room = await serveClass({ course });
   context.after(room.close);
   const staff = await open(room.wall);

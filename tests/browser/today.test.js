@@ -57,57 +57,61 @@ const follow = ({ page }, name) => page.getByRole("link", { name }).click();
 /** Writes to the storage of the book. @param {Student} student @param {Record<string, string>} entries */
 const seed = ({ page }, entries) => page.evaluate((entries) => void Object.assign(localStorage, entries), entries);
 
-test("a missed prediction returns the next day, and after a right answer it returns later", async (context) => {
-  const student = await newStudent(context);
-  const { page } = student;
-  let workers = 0;
-  page.on("worker", () => workers++);
-  await openToday(student, 0);
-  await student.sees(".for-lab", /First lab.*Start the lab/);
-  await student.sees(".for-exam", "16 questions in 120 minutes");
-  await checkReviewCard(student, /Nothing to review/);
-  assert.equal(workers, 0, "a new reader downloads no engine");
-  await missPrediction(student, FIRST_LAB);
-  await missPrediction(student, SECOND_LAB);
-  await openToday(student, 0);
-  await checkReviewCard(student, /Nothing is due today.*tomorrow, with 2 items/s);
+test(
+  "a missed prediction returns the next day, and after a right answer it returns later",
+  THOROUGH,
+  async (context) => {
+    const student = await newStudent(context);
+    const { page } = student;
+    let workers = 0;
+    page.on("worker", () => workers++);
+    await openToday(student, 0);
+    await student.sees(".for-lab", /First lab.*Start the lab/);
+    await student.sees(".for-exam", "16 questions in 120 minutes");
+    await checkReviewCard(student, /Nothing to review/);
+    assert.equal(workers, 0, "a new reader downloads no engine");
+    await missPrediction(student, FIRST_LAB);
+    await missPrediction(student, SECOND_LAB);
+    await openToday(student, 0);
+    await checkReviewCard(student, /Nothing is due today.*tomorrow, with 2 items/s);
 
-  await page.clock.setFixedTime(MONDAY_MS + DAY_MS);
-  await page.goto(`${site.url}en/index.html`);
-  await follow(student, "2 items are due");
-  await follow(student, "Start the review");
-  await student.sees(".review-position", "1 of 2");
-  await page.locator(RIGHT).press("Enter");
-  await page.keyboard.press("Enter");
-  await student.sees(".review-position", "2 of 2");
-  await page.locator(WRONG).first().press("Enter");
-  assert.deepEqual(await findings(page), []);
-  await page.locator(".review-section a").click();
-  await page.waitForURL(/\/index\.html#task-/);
-  await page.goBack();
-  await student.sees(".review-results", /Correct.*Read again.*Missed/s);
-  await student.sees(".review-outlook", "tomorrow, with 1 item");
+    await page.clock.setFixedTime(MONDAY_MS + DAY_MS);
+    await page.goto(`${site.url}en/index.html`);
+    await follow(student, "2 items are due");
+    await follow(student, "Start the review");
+    await student.sees(".review-position", "1 of 2");
+    await page.locator(RIGHT).press("Enter");
+    await page.keyboard.press("Enter");
+    await student.sees(".review-position", "2 of 2");
+    await page.locator(WRONG).first().press("Enter");
+    assert.deepEqual(await findings(page), []);
+    await page.locator(".review-section a").click();
+    await page.waitForURL(/\/index\.html#task-/);
+    await page.goBack();
+    await student.sees(".review-results", /Correct.*Read again.*Missed/s);
+    await student.sees(".review-outlook", "tomorrow, with 1 item");
 
-  await openToday(student, 2);
-  await follow(student, "Start the review");
-  await page.locator(RIGHT).click();
-  await student.press("Finish the review");
-  await student.sees(".review-outlook", "in 2 days, with 1 item");
-  await openToday(student, 3);
-  await checkReviewCard(student, /Nothing is due today/);
-  await openToday(student, 6);
-  await checkReviewCard(student, /2 items are due/);
-  await page.locator(".today-topics summary", { hasText: "Improving" }).press("Enter");
-  await student.sees(".today-misses li", /prediction.*today/);
-  assert.deepEqual(await findings(page), []);
+    await openToday(student, 2);
+    await follow(student, "Start the review");
+    await page.locator(RIGHT).click();
+    await student.press("Finish the review");
+    await student.sees(".review-outlook", "in 2 days, with 1 item");
+    await openToday(student, 3);
+    await checkReviewCard(student, /Nothing is due today/);
+    await openToday(student, 6);
+    await checkReviewCard(student, /2 items are due/);
+    await page.locator(".today-topics summary", { hasText: "Improving" }).press("Enter");
+    await student.sees(".today-misses li", /prediction.*today/);
+    assert.deepEqual(await findings(page), []);
 
-  const backup = await student.download(() => student.press("Make a backup"));
-  const elsewhere = await newStudent(context);
-  await openToday(elsewhere, 6);
-  const file = { name: "backup.json", mimeType: "application/json", buffer: Buffer.from(backup) };
-  await elsewhere.page.locator(".my-work [type=file]").setInputFiles(file);
-  await elsewhere.sees(".for-review", "2 items are due");
-});
+    const backup = await student.download(() => student.press("Make a backup"));
+    const elsewhere = await newStudent(context);
+    await openToday(elsewhere, 6);
+    const file = { name: "backup.json", mimeType: "application/json", buffer: Buffer.from(backup) };
+    await elsewhere.page.locator(".my-work [type=file]").setInputFiles(file);
+    await elsewhere.sees(".for-review", "2 items are due");
+  },
+);
 
 test(
   "Today opens with a damaged record, a removed lab, a clock set back and no connection",
