@@ -120,10 +120,7 @@ async function look() {
 const ids = Array.from({ length: count + 1 }, (_, index) => String(20260000 + index));
 writeFileSync(`${folder}/roster.csv`, `id\n${ids.join("\n")}\n`);
 const sessions = "[{id: a, title: A, labs: ['builtin:kill-the-leader']}]";
-writeFileSync(
-  `${folder}/course.yaml`,
-  `{apiVersion: labkit.dev/v1, kind: Course, title: Load, sessions: ${sessions}}`,
-);
+writeFileSync(`${folder}/course.yaml`, `{apiVersion: labkit.dev/v1, kind: Course, title: Load, sessions: ${sessions}}`);
 let server = await start();
 const staff = { token: server.wall.split("=")[1] ?? "", agent: new Agent() };
 /** @type {Student[]} */
