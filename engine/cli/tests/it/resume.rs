@@ -242,7 +242,7 @@ fn a_snapshot_of_the_first_release_can_be_restored() {
     tiny(&home);
     // The snapshot belongs to the lab as that release had it.
     let lab = home.read("tiny/lab.yaml").replace("labkit.dev/v1", "labkit.dev/v1alpha1");
-    home.write("tiny/lab.yaml", lab + "submission: {allow: [etcdctl]}\n");
+    home.write("tiny/lab.yaml", lab.replace("tasks:", "submission: {allow: [etcdctl]}\ntasks:"));
     let released = include_bytes!("../samples/snapshot-released.json");
     home.write(".local/share/labkit/snapshots/tiny/sample.json", released);
     let ready = home.json(&["start", "./tiny", "--snapshot", "sample"]);
