@@ -73,7 +73,7 @@ pub struct Pulse {
     pub announcements: Vec<Announcement>,
     /// The revision of each lab's records.
     pub records: BTreeMap<String, String>,
-    /// Always empty. Without it, release 0.1.0 would reject the pulse before it is told to upgrade.
+    /// Always empty. Release 0.1.0 cannot parse the reply without it, and would never show the request to upgrade.
     #[schemars(skip)]
     pub work: BTreeMap<String, String>,
     pub exams: Vec<Exam>,
