@@ -38,7 +38,10 @@ pub fn client(ready: &Value, program: &str, line: &str) -> Result<String, String
     let home = tempfile::tempdir().unwrap();
     command.args(line.split(' ')).env("HOME", home.path());
     command.envs(env.iter().map(|pair| (pair[0].as_str().unwrap(), pair[1].as_str().unwrap())));
-    if !line.contains("--command-timeout") {
+    if program == "etcdctl" {
+        // Pass a flag, because etcdctl 3.4 sets the deadline of a request before it reads its variables.
+        command.arg(format!("--command-timeout={ETCDCTL_TIMEOUT}"));
+    } else if !line.contains("--command-timeout") {
         command.env("ETCDCTL_COMMAND_TIMEOUT", ETCDCTL_TIMEOUT);
     }
     let output = command.stdin(Stdio::null()).output().unwrap();

@@ -105,7 +105,8 @@ impl Members {
     }
 
     fn wait_healthy(&self) {
-        wait_for("every member is healthy", || etcdctl(&self.all_endpoints(), "endpoint health", "").is_ok());
+        let health = format!("endpoint health {GIVE_UP_SOON}");
+        wait_for("every member is healthy", || etcdctl(&self.all_endpoints(), &health, "").is_ok());
     }
 
     /// Returns the newest segment of a member's log.
@@ -128,15 +129,13 @@ impl Drop for Members {
     }
 }
 
-/// Runs etcdctl. Returns its stdout, or its stderr if it fails.
+/// The flag for a request whose member may be down.
+const GIVE_UP_SOON: &str = "--command-timeout=2s";
+
+/// Runs etcdctl. Returns its stdout, or its stderr if it fails. The timeout is long, because the machine may be busy.
 fn etcdctl(endpoints: &str, line: &str, input: &str) -> Result<String, String> {
     let mut command = isolated("etcdctl");
-    command.env("ETCDCTL_API", "3").args([
-        "--endpoints",
-        endpoints,
-        "--dial-timeout=1s",
-        "--command-timeout=2s",
-    ]);
+    command.env("ETCDCTL_API", "3").args(["--endpoints", endpoints, "--command-timeout=60s"]);
     command.args(line.split(' ')).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
     // Writing fails if etcdctl has ended before reading.
@@ -208,7 +207,7 @@ fn make_random_calls(
             _ => (None, format!("put log/{number}/{turn} {value}"), String::new()),
         };
         let began = started.elapsed();
-        let answer = json(endpoints, &line, &input);
+        let answer = json(endpoints, &format!("{line} {GIVE_UP_SOON}"), &input);
         let ended = started.elapsed();
         let mut seen = seen.lock();
         let outcome = answer.as_ref().map_or(Outcome::Unknown, |answer| outcome(operation.as_ref(), answer));
@@ -464,7 +463,9 @@ fn a_full_disk_ends_the_member_until_there_is_room() {
     members.wait_healthy();
     let endpoint = members.endpoints["etcd1"].clone();
     let value = "x".repeat(3000);
-    let refused = (0..).find(|n| etcdctl(&endpoint, &format!("put k/{n} {value}"), "").is_err()).unwrap();
+    // The request that meets the full disk may get no answer.
+    let put = |n: &usize| etcdctl(&endpoint, &format!("put k/{n} {value} --command-timeout=15s"), "");
+    let refused = (0..).find(|n| put(n).is_err()).unwrap();
     let ran = CommandOutput::of(limited.wait_with_output().unwrap()).exits_with(1);
     ran.err_has(&["cannot continue", "write member/wal/", "File too large"]);
 
