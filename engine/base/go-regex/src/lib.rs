@@ -14,14 +14,14 @@ const COMPILED_BYTES_MAX: usize = 1 << 20;
 static PART: LazyLock<Regex> = LazyLock::new(|| {
     let pattern = r"(?sx) \\Q (?<quoted> .*? ) (?: \\E | $ )
         | (?<class> \[ \^? ) (?<items> \]? (?: \[:\^?[a-z]+:\] | \\. | [^\]] )* )
-        | \\[pPx]\{ | \\. | \{ (?: [0-9]+ ,? [0-9]* \} )?";
+        | \\[pPx]\{ | \\[0-7]{1,3} | \\. | \{ (?: [0-9]+ ,? [0-9]* \} )?";
     Regex::new(pattern).expect("the pattern is valid")
 });
 
 /// An item of a class: a set, a character or a range. A set starts no range, so the dash in `[\w-.]` is a character.
 static ITEM: LazyLock<Regex> = LazyLock::new(|| {
     let pattern = r"(?sx) \\[dDsSwW] | \\[pP] (?: \{[^}]* \}? | . ) | \[:\^?[a-z]+:\]
-        | (?<low> \\. | [^\\] ) - (?<high> \\?. ) | \\?.";
+        | (?<low> \\[0-7]{1,3} | \\. | [^\\] ) - (?<high> \\[0-7]{1,3} | \\?. ) | \\[0-7]{1,3} | \\?.";
     Regex::new(pattern).expect("the pattern is valid")
 });
 
@@ -94,8 +94,14 @@ fn translate_token(token: &str) -> String {
         r"\<" | r"\>" => token[1..].to_owned(),
         // Escape these, because the crate has nested classes and the operators `&&`, `--` and `~~`.
         "[" | "]" | "&" | "-" | "~" => format!(r"\{token}"),
-        _ => token.to_owned(),
+        _ => octal_code(token).map_or_else(|| token.to_owned(), |code| format!(r"\x{{{code:x}}}")),
     }
+}
+
+/// Reads an escape such as `\101`. A single digit other than 0 would be a backreference, which Go refuses.
+fn octal_code(token: &str) -> Option<u32> {
+    let digits = token.strip_prefix('\\').filter(|digits| digits.len() > 1 || *digits == "0")?;
+    u32::from_str_radix(digits, 8).ok()
 }
 
 #[cfg(test)]
@@ -114,6 +120,7 @@ mod tests {
         (r"^\Qa.\E+$", "a..", "ab"),
         (r"\Q[a", "[a", "a"),
         (r"^\p{Hangul}\pL\x{41}\x42$", "사éAB", "aéAB"),
+        (r"^\101\0[\60-\71]8$", "A\u{0}58", "A058"),
         (r"(?i)^web$", "WEB", "wéb"),
         (r"^{{.+}}$", "{{ a }}", "{a}"),
         (r"^a{2}b{1,}c{1,2}$", "aabcc", "aabccc"),
