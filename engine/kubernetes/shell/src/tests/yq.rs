@@ -50,6 +50,19 @@ fn yq_prints_what_the_original_prints() {
 }
 
 #[test]
+fn patterns_have_the_syntax_of_go() {
+    for (call, printed) in [
+        (r#"test("^[\\w-.]+$")"#, "- true\n- false\n- false\n"),
+        (r#"test("^\w-\w\.\d$")"#, "- true\n- false\n- false\n"),
+        (r#"test("^{{"; "g")"#, "- false\n- false\n- true\n"),
+        (r#"test("(?i)É")"#, "- false\n- true\n- false\n"),
+    ] {
+        let outcome = run_yq(&[&format!("map({call})")], "- a-b.1\n- é\n- '{{ a }}'\n");
+        assert_eq!(outcome.printed, printed, "{call}");
+    }
+}
+
+#[test]
 fn an_edit_in_place_reports_the_comments_and_the_layout_that_it_loses() {
     let edit = ["-i", ".a.b = 2", "/f.yaml"];
     let plain = run_yq(&edit, "a:\n  b: 1\nc: '#1'\n");
@@ -66,6 +79,9 @@ fn a_failed_edit_leaves_the_file_unchanged() {
         (".a = 2", "a: [\n", "Error: bad file '/f.yaml'"),
         (".a.b = 2", "a:\n- 1\n", "Error: cannot index"),
         (".b[99999999] = 2", "a: 1\n", "exceeds 20000 iterations"),
+        (r#".a | test("b(")"#, "a: b\n", "error parsing regexp: missing closing ): `b(`"),
+        (r#".a | test("B"; "i")"#, "a: b\n", "Error: 'i' is not a valid option for match"),
+        (r#".a | test("b"; "x")"#, "a: b\n", "unrecognised match params 'x'"),
         (".a | line", "a: 1\n", "the operator `line` in yq is not simulated"),
         (".a | .b, .c", "a: 1\n", "without parentheses in yq is not simulated"),
         (".a = 2", "a: &x 1\nb: *x\n", "anchors or tags in yq is not simulated"),

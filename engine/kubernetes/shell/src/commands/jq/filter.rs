@@ -19,7 +19,8 @@ use regex::{Regex, RegexBuilder};
 
 use crate::options::Options;
 
-type Data = JustLut<Val>;
+pub(crate) type Data = JustLut<Val>;
+pub(crate) type Native = Filter<RunPtr<Data>>;
 pub(crate) type Compiled = jaq_core::Filter<Data>;
 
 /// Limits on one run: iterations of loops, bytes of the filter, and bytes of the output.
@@ -132,14 +133,15 @@ impl Settings<'_> {
             return Err(Gap::feature("`def`").message());
         }
         let variables: Vec<&str> = self.variables.iter().map(|(name, _)| name.as_str()).collect();
-        compile(code, Vec::new(), &variables)
+        compile(code, Vec::new(), Vec::new(), &variables)
     }
 }
 
-/// Compiles a filter that can use further `definitions`, and the variables with these names.
+/// Compiles a filter that can use further `definitions` and `natives`, and the variables with these names.
 pub(crate) fn compile(
     code: &str,
     definitions: Vec<Def<&str>>,
+    natives: Vec<Native>,
     variables: &[&str],
 ) -> Result<Compiled, String> {
     let arena = Arena::default();
@@ -153,7 +155,7 @@ pub(crate) fn compile(
         loader.load(&arena, File { code, path: () }).map_err(|_| format!("syntax error in {code}"))?;
     let functions = jaq_core::funs().chain(jaq_std::base_funs()).chain(jaq_json::funs());
     let compiler = Compiler::default()
-        .with_funs(functions.chain(own_functions().map(native::run::<Data>)))
+        .with_funs(functions.chain(own_functions().into_iter().chain(natives).map(native::run::<Data>)))
         .with_global_vars(variables.iter().copied());
     compiler.compile(modules).map_err(|errors| {
         let names: Vec<&str> =
@@ -169,14 +171,18 @@ pub(crate) fn results(filter: &Compiled, input: Val) -> Result<Vec<Val>, String>
     for result in filter.id.run((Ctx::<Data>::new(&filter.lut, Vars::new([])), input)) {
         match result.map_err(|stop| stop.get_err()) {
             Ok(value) => values.push(value),
-            Err(Ok(error)) => return Err(error.to_string()),
+            Err(Ok(error)) => {
+                // Take the text itself, because an error displays it in quotes.
+                let message = error.into_val();
+                return Err(text(&message).unwrap_or_else(|_| message.to_string()));
+            }
             Err(Err(_)) => return Err(format!("the filter exceeds {STEPS_MAX} iterations")),
         }
     }
     Ok(values)
 }
 
-fn own_functions() -> [Filter<RunPtr<Data>>; 6] {
+fn own_functions() -> [Native; 6] {
     [
         ("_has_steps", v(0), |_| bome(Ok(Val::from(STEPS.replace(STEPS.get() + 1) < STEPS_MAX)))),
         ("encode_base64", v(0), |call| bome(text(&call.1).map(|text| BASE64_STANDARD.encode(text).into()))),
@@ -190,7 +196,7 @@ fn own_functions() -> [Filter<RunPtr<Data>>; 6] {
     ]
 }
 
-fn text(value: &Val) -> Result<String, Error<Val>> {
+pub(crate) fn text(value: &Val) -> Result<String, Error<Val>> {
     match value {
         Val::TStr(bytes) => Ok(String::from_utf8_lossy(bytes).into_owned()),
         other => Err(Error::typ(other.clone(), "string")),

@@ -11,13 +11,14 @@ use jaq_core::path::{Opt, Part};
 use jaq_json::Val;
 use regex::{Captures, Regex};
 
-use super::{YqError, unsupported};
+use super::{YqError, pattern, unsupported};
 use crate::commands::jq::filter::{self, FILTER_MAX};
 
 /// An assignment creates the missing parents, a deletion keeps the order of the other keys, and `==` matches wildcards.
 const DEFINITIONS: &str = r#"
     def _has($key): if isobject or (isarray and ($key | isnumber)) then has($key) else false end;
     def _select(condition): if any(condition; .) then . else empty end;
+    def _test($pattern): _test($pattern; "");
     def _length: if isnumber or isboolean then tostring end | length;
     def _put($path; $value):
         if $path == [] then $value else
@@ -50,7 +51,7 @@ const DEFINITIONS: &str = r#"
 
 /// The functions that jaq has with the same meaning.
 const SHARED_FUNCTIONS: &str = "@base64 @base64d all any contains false flatten from_entries join map map_values not \
-                                null reverse sort sort_by split test to_entries tostring true with_entries";
+                                null reverse sort sort_by split to_entries tostring true with_entries";
 
 pub(super) struct Expression(filter::Compiled);
 
@@ -59,7 +60,7 @@ impl Expression {
         if source.len() > FILTER_MAX {
             return Err(unsupported(&format!("an expression of more than {FILTER_MAX} bytes")));
         }
-        let code = quote_keys(source);
+        let code = quote_keys(&keep_backslashes(source));
         let invalid = || YqError::Invalid(format!("cannot parse the expression {source}"));
         check_precedence(&Lexer::new(code.as_str()).lex().map_err(|_| invalid())?)?;
         let mut body = load::parse(&code, |parser| parser.term()).ok_or_else(invalid)?;
@@ -67,12 +68,23 @@ impl Expression {
         let mut definitions =
             load::parse(DEFINITIONS, |parser| parser.defs()).expect("the definitions are valid");
         definitions.push(Def { name: "_expression", args: Vec::new(), body });
-        filter::compile("_expression", definitions, &[]).map(Expression).map_err(YqError::Invalid)
+        let compiled = filter::compile("_expression", definitions, vec![pattern::test_function()], &[]);
+        compiled.map(Expression).map_err(YqError::Invalid)
     }
 
     pub fn evaluate(&self, document: &Val) -> Result<Vec<Val>, YqError> {
         filter::results(&self.0, document.clone()).map_err(YqError::Invalid)
     }
+}
+
+/// In yq, a backslash that starts no escape is a character, as in `test("\d")`.
+fn keep_backslashes(source: &str) -> String {
+    let backslash = Regex::new(r#"\\(?:["\\/(abfnrtuv]|(.))"#).expect("the pattern is valid");
+    let double = |found: &Captures<'_>| match found.get(1) {
+        Some(_) => format!("\\{}", &found[0]),
+        None => found[0].to_owned(),
+    };
+    backslash.replace_all(source, double).into_owned()
 }
 
 /// In yq, `.app-name` and `.example/role` are keys, and no calculations.
@@ -154,6 +166,7 @@ fn function_for(name: &str) -> Result<&str, YqError> {
         "keys" => Ok("keys_unsorted"),
         "length" => Ok("_length"),
         "select" => Ok("_select"),
+        "test" => Ok("_test"),
         name if SHARED_FUNCTIONS.split(' ').any(|shared| shared == name) => Ok(name),
         name => Err(unsupported(&format!("the operator `{name}`"))),
     }

@@ -1,10 +1,11 @@
-//! Mike Farah's `yq`, on the interpreter of `jq`. `expression` evaluates an expression, `read` parses YAML, and `write`
-//! prints it.
+//! Mike Farah's `yq`, on the interpreter of `jq`. `expression` evaluates an expression, `pattern` matches regular
+//! expressions, `read` parses YAML, and `write` prints it.
 //!
 //! The original edits a syntax tree, and this one edits values. It keeps the order of keys and the quotes of strings.
 //! Comments and flow style are lost, which is reported as a gap.
 
 mod expression;
+mod pattern;
 mod read;
 mod write;
 
