@@ -56,6 +56,15 @@ fn bounds_selectors_and_earlier_steps_earn_the_same_points_in_every_variant() {
 }
 
 #[test]
+fn available_counts_the_pods_that_an_external_name_selects() {
+    let mut files = files_below(&course_files(), "../tests/kit/testdata/earlier/old-counts");
+    let steps = r#"- kubectl: patch service web -p '{"spec":{"type":"ExternalName","externalName":"db.example"}}'
+  - wait: 20s"#;
+    edit(&mut files, "solution/submission.yaml", "- wait: 20s", steps);
+    check_points(&load_lab(&files, "").unwrap(), 1, include_str!("testdata/earlier/old-counts/points.txt"));
+}
+
+#[test]
 fn a_converted_lab_keeps_its_version_and_its_digests() {
     let lab = sample();
     assert_eq!(lab.version(), "226122cdc34de584");

@@ -7,7 +7,7 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::ContainerStatus;
 use labkit_notation::objects::ObjectRef;
-use labkit_objects::kinds::Pod;
+use labkit_objects::kinds::{Pod, Service};
 use labkit_run::findings::bounds::like;
 use labkit_run::findings::{Datum, Fact, Finding, about, missing, names, pod_status, unready};
 use labkit_run::state::Run;
@@ -37,8 +37,8 @@ with_pod_traits! {
         /// The number of objects that must match. By default, all must match, and there must be one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub count: Option<Amount>,
-        /// Whether a workload stands for the pods that its selector matches, whichever owner they have. Only the loader
-        /// sets it.
+        /// Whether the selector alone decides which pods count, whatever their owner or the type of the Service. Only
+        /// the loader sets it.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         #[schemars(skip)]
         pub by_selector: bool,
@@ -159,12 +159,15 @@ impl Pods {
         let mut workloads = run.workloads(&self.of)?;
         if self.by_selector
             && let [Workload { object, pods }] = workloads.as_mut_slice()
-            && let Some(selector) = object.workload().selector
         {
             let namespace = self.of.namespace.clone();
             *pods = run.pods(&ObjectRef { kind: "Pod".to_owned(), namespace, ..ObjectRef::default() })?;
-            pods.retain(|pod| {
-                pod.is_selected_by(Some(selector)) && pod.json["metadata"]["ownerReferences"].is_array()
+            pods.retain(|pod| match object.typed::<Service>() {
+                Some(service) => service.selects(pod.labels()),
+                None => {
+                    pod.is_selected_by(object.workload().selector)
+                        && pod.json["metadata"]["ownerReferences"].is_array()
+                }
             });
         }
         Ok(workloads)
