@@ -8,6 +8,7 @@ use crate::object::{Condition, Kind, Object, Typed};
 
 #[derive(Deserialize)]
 pub struct Resource<Spec, Status> {
+    #[serde(default)]
     pub spec: Spec,
     #[serde(default)]
     pub status: Status,
@@ -33,8 +34,8 @@ kind!(GatewayClass, "GatewayClass", GatewayClassSpec, GatewayClassStatus);
 kind!(Gateway, "Gateway", GatewaySpec, GatewayStatus);
 kind!(HttpRoute, "HTTPRoute", RouteSpec, RouteStatus);
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
 pub struct GatewayClassSpec {
     pub controller_name: String,
 }
@@ -43,8 +44,8 @@ pub struct GatewayClassSpec {
 #[derive(Default, Deserialize)]
 pub struct GatewayClassStatus {}
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
 pub struct GatewaySpec {
     pub gateway_class_name: String,
 }

@@ -6,6 +6,7 @@
 //! - `kinds`: the types of the built-in kinds.
 //! - `gateway_api`: the types of the Gateway API.
 //! - `optional`: reads their optional fields.
+//! - `lenient`: parses an object without the values that do not fit its type.
 //! - `pod`: a pod, its status and its containers.
 //! - `workload`: what the kinds with a pod template share, such as their rollout.
 //! - `references`: the ConfigMaps, Secrets and claims that a pod uses.
@@ -13,11 +14,13 @@
 //! - `versions`: [`Versions`], which compares two versions of an object.
 //!
 //! Invariants: this crate knows Kubernetes, and nothing about labs. It sends no request. A student can write anything
-//! to etcd, so no value is an error: one that does not fit its kind has no typed fields.
+//! to etcd, so no value is an error: a field that does not fit its type counts as missing, and the others stay visible.
+//! Only a value that is not a JSON object, such as an encrypted one, has no typed fields.
 
 pub mod gateway_api;
 mod id;
 pub mod kinds;
+mod lenient;
 mod object;
 mod objects;
 mod optional;

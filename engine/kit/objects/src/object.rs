@@ -14,10 +14,11 @@ use labkit_cluster::client::Decode;
 use labkit_cluster::client::selectors::selector;
 use labkit_kinds::groups::KINDS;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use crate::id::Id;
 use crate::kinds::Pod;
+use crate::lenient;
 
 /// An object as etcd stores it. An encrypted one has only its id.
 #[derive(Debug, Clone)]
@@ -76,7 +77,7 @@ impl Object {
 
     /// Like [`Object::decode`], for a caller that has parsed the bytes itself.
     pub fn new(key: &str, id: Option<Id>, json: Value, bytes: Bytes, revision: i64) -> Object {
-        let metadata = ObjectMeta::deserialize(&json["metadata"]).unwrap_or_default();
+        let metadata: ObjectMeta = lenient::or_default(&json["metadata"]);
         let id = id.unwrap_or_else(|| Id {
             kind: json["kind"].text().to_owned(),
             namespace: metadata.namespace.clone(),
@@ -85,22 +86,30 @@ impl Object {
         });
         let api_version = json["apiVersion"].text().to_owned();
         // A custom kind may use the field in another way.
-        let conditions = Vec::deserialize(&json["status"]["conditions"]).unwrap_or_default();
+        let conditions = lenient::or_default(&json["status"]["conditions"]);
         let json = Arc::new(json);
         Object { id, api_version, metadata, conditions, revision, json, bytes, typed: OnceLock::new() }
     }
 
     /// Returns the object with all its fields, if it has this kind.
     pub fn typed<K: Kind>(&self) -> Option<&K> {
-        let group = self.api_version.split_once('/').map_or("", |(group, _)| group);
-        if self.id.kind != K::NAME || group != K::GROUP {
+        if !self.has_kind::<K>() {
             return None;
         }
         let typed = self.typed.get_or_init(|| Some(Arc::new(K::decode(self)?)));
         typed.as_ref()?.downcast_ref()
     }
 
-    /// Returns the object as a pod. If it cannot be decoded, as when it is encrypted, the pod has no spec and no status.
+    /// A custom kind can have the name of a built-in one. The key of a built-in kind counts even if `apiVersion` is wrong.
+    fn has_kind<K: Kind>(&self) -> bool {
+        if self.id.kind != K::NAME {
+            return false;
+        }
+        let group = self.api_version.split_once('/').map_or("", |(group, _)| group);
+        group == K::GROUP || Id::of_built_in(&self.id.key).is_some_and(|id| id.kind == K::NAME)
+    }
+
+    /// Returns the object as a pod. If it is not JSON, as when it is encrypted, the pod has no spec and no status.
     pub fn to_pod(&self) -> Arc<Pod> {
         let decoded = self.typed::<Pod>().and_then(|_| self.typed.get()?.clone()?.downcast().ok());
         decoded.unwrap_or_else(|| Arc::new(Typed { object: self.clone(), resource: Default::default() }))
@@ -183,8 +192,14 @@ impl Condition {
 }
 
 impl<R> Typed<R> {
+    /// Leaves out the values that `parse` refuses. Returns `None` unless the bytes are a JSON object.
     pub fn parse(object: &Object, parse: fn(&[u8]) -> Option<R>) -> Option<Typed<R>> {
-        Some(Typed { resource: parse(&object.bytes)?, object: object.clone() })
+        let resource = parse(&object.bytes).or_else(|| {
+            // Read the bytes again, because `json` may be a caller's placeholder for an encrypted value.
+            let fields: Map<String, Value> = serde_json::from_slice(&object.bytes).ok()?;
+            lenient::parse(&Value::Object(fields), |value| parse(value.to_string().as_bytes()))
+        })?;
+        Some(Typed { resource, object: object.clone() })
     }
 }
 

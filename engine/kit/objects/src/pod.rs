@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_that_does_not_fit_its_type_is_empty() {
+    fn a_phase_that_is_not_a_text_counts_as_missing() {
         check(json!({"phase": 7}), "Pending");
     }
 }
