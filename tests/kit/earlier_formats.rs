@@ -104,6 +104,13 @@ fn submissions_are_written_as_v1() {
     }
 }
 
+/// Gradebooks have a digest of this text, and the instructor's decisions are stored under it.
+#[test]
+fn the_copy_of_assembled_work_keeps_its_earlier_header() {
+    let text = Submission::new("old-verbs").to_unconverted_yaml();
+    assert!(text.starts_with("apiVersion: labkit.dev/v1alpha1\nkind: Submission\n"), "{text}");
+}
+
 #[test]
 fn the_header_of_a_start_does_not_change_the_lock() {
     let course = "{apiVersion: labkit.dev/v1alpha1, kind: Course, title: Mine, \
