@@ -58,7 +58,7 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("objects", &["cluster"]),
             ("why", &["objects"]),
             ("reports", &["notation", "work", "objects"]),
-            ("screen", &["notation", "work", "cluster"]),
+            ("screen", &["notation", "work"]),
             ("run", &["reports"]),
             ("steps", &["run"]),
             ("checks", &["steps", "why"]),

@@ -1,6 +1,7 @@
 //! Exit codes, and errors for the user.
 
-use labkit_cluster::BootError;
+use std::fmt::Display;
+
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 use labkit_work::{NewerRelease, WorkError};
@@ -37,12 +38,6 @@ pub struct Failure {
     pub diagnostics: Vec<Diagnostic>,
 }
 
-impl From<BootError> for Failure {
-    fn from(error: BootError) -> Failure {
-        Failure::bug(text!("the lab's control plane did not start: {error}"))
-    }
-}
-
 impl Failure {
     fn new(exit: Exit, message: impl Into<Text>) -> Failure {
         Failure { exit, message: message.into(), next: None, diagnostics: Vec::new() }
@@ -70,6 +65,11 @@ impl Failure {
             WorkError::Newer(newer) => failure.next(newer.advice()),
             _ => failure,
         }
+    }
+
+    /// The cluster of a valid lab did not start.
+    pub fn of_boot(error: impl Display) -> Failure {
+        Failure::bug(text!("the lab's control plane did not start: {error}"))
     }
 
     pub fn bug(message: impl Into<Text>) -> Failure {

@@ -173,10 +173,10 @@ impl Standalone {
         if !lab.mode().has_tasks() {
             world.trace().keep(LiveLab::RECORDS_WITHOUT_TASKS);
         }
-        let cluster = self.host.options.boot_cluster(world, snapshot).await?;
+        let cluster = self.host.options.boot_cluster(world, snapshot).await.map_err(Failure::of_boot)?;
         let flags = lab.cluster.controller_manager.as_ref().map(|spec| &spec.flags);
         if !lab.mode().has_tasks() && flags.is_some_and(|flags| flags.contains_key(PROVISIONER_FLAG)) {
-            world.clock().run_accelerated(cluster.install_storage_class()).await?;
+            world.clock().run_accelerated(cluster.install_storage_class()).await.map_err(Failure::of_boot)?;
         }
         tokio::select! {
             biased;

@@ -203,7 +203,8 @@ async fn boot(
     before: Option<ResetState>,
 ) -> Result<BootedLab, Failure> {
     let began = real_time::now();
-    let cluster = options.live.boot_cluster(world, options.snapshot.as_ref()).await?;
+    let cluster =
+        options.live.boot_cluster(world, options.snapshot.as_ref()).await.map_err(Failure::of_boot)?;
     let ports = match &before {
         Some(before) => Ports::of(&before.served),
         None => Ports::last_used(&options.saved),
