@@ -232,6 +232,27 @@ fn a_forged_status_runs_nothing() {
 }
 
 #[test]
+fn a_pod_counts_although_a_field_in_etcd_has_the_wrong_type() {
+    let put = |name: &str, spec: serde_json::Value| {
+        let metadata = serde_json::json!({"name": name, "namespace": "default"});
+        let pod = serde_json::json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec});
+        serde_json::json!({"etcdctl": format!("put /registry/pods/default/{name} '{pod}'")})
+    };
+    let web = serde_json::json!({"name": "web", "image": "nginx"});
+    let odd = put("odd", serde_json::json!({"priority": "high", "containers": [web]}));
+    let empty = put("empty", serde_json::json!({"containers": "none"}));
+    check(
+        &format!("cluster: {{etcd: {{}}, apiServer: {{}}}}\nsetup: [{odd}, {empty}]"),
+        &[],
+        &[
+            ("pods: {of: pods, count: 2}", ""),
+            ("pods: {of: pods, image: nginx, count: 0}", "matching pods: 1 pod"),
+            ("pods: {of: pods, container: {name: web}, count: 1}", ""),
+        ],
+    );
+}
+
+#[test]
 fn objects_are_compared_with_patterns_and_files() {
     check(
         "cluster: {etcd: {}, apiServer: {}}",

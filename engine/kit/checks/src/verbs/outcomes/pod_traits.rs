@@ -156,7 +156,7 @@ impl PodTraits<'_> {
                 .push(Fact::of_field(".spec.nodeName", node.map(Datum::plain)).wanting(listed(self.nodes())));
         }
         // Without the right container, all that is asked of it would differ.
-        if self.containers(pod.spec()).next().is_some() {
+        if !self.lacks_image(pod.spec()) {
             facts.extend(facts_of_differences(&pod.json, &self.differences_from_patterns(pod)));
             facts.extend(
                 self.env_from.iter().filter_map(|(name, object)| self.source_fact(pod, name, object, run)),
@@ -173,7 +173,7 @@ impl PodTraits<'_> {
 
     /// The traits that a pod template already lacks.
     pub fn facts_of_spec(&self, spec: &PodSpec) -> Vec<Fact> {
-        if self.containers(spec).next().is_none() {
+        if self.lacks_image(spec) {
             return vec![self.image_fact(spec)];
         }
         let mut facts = Vec::new();
@@ -365,6 +365,11 @@ impl PodTraits<'_> {
     /// The containers and sidecars with the image.
     fn containers<'a>(&self, spec: &'a PodSpec) -> impl Iterator<Item = &'a Container> {
         containers_and_sidecars(spec).filter(|container| self.has_image(container))
+    }
+
+    /// A pod without containers, which only a write to etcd can create, still counts if the check names no image.
+    fn lacks_image(&self, spec: &PodSpec) -> bool {
+        self.image.is_some() && self.containers(spec).next().is_none()
     }
 
     fn has_image(&self, container: &Container) -> bool {
