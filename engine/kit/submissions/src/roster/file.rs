@@ -42,7 +42,8 @@ pub(crate) struct RosterEntry {
 impl<'a> RosterFile<'a> {
     pub fn read(file: &'a str, bytes: &[u8]) -> Result<RosterFile<'a>, Vec<Diagnostic>> {
         let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
-        let (records, worksheet) = read_records(file, &table).map_err(|problem| vec![problem])?;
+        let (records, worksheet) =
+            read_records(file, &table).map_err(|problem| table.refusal(vec![problem]))?;
         let header = &records[0];
         let rows = &records[1..];
         // In a worksheet, the columns that identify a student lie between the participant number and the grade.
@@ -62,7 +63,7 @@ impl<'a> RosterFile<'a> {
         let entries: Vec<RosterEntry> = entries.collect();
         let problems = validate(&table, header, &columns, &entries);
         if !problems.is_empty() {
-            return Err(problems);
+            return Err(table.refusal(problems));
         }
         let students: Vec<_> =
             entries.iter().map(|entry| (entry.student.id.as_str(), &entry.record)).collect();

@@ -47,8 +47,7 @@ impl<'a> Table<'a> {
     pub fn decode(file: &'a str, bytes: &[u8]) -> Result<Table<'a>, Diagnostic> {
         if bytes.starts_with(XLSX_SIGNATURE) || bytes.starts_with(XLS_SIGNATURE) {
             let message = text!("this is a workbook, not a CSV file");
-            let help = text!("save it as \"CSV UTF-8\"");
-            return Err(Diagnostic::of_file(file, message).with_help(help));
+            return Err(Diagnostic::of_file(file, message).with_help(save_as_csv_utf8()));
         }
         if bytes.len() as u64 > TABLE_BYTES_MAX {
             return Err(Diagnostic::of_file(file, text!("the file exceeds the limit of 32 MiB")));
@@ -79,6 +78,18 @@ impl<'a> Table<'a> {
         let start = self.text.len() - rest.len();
         Diagnostic::new(self.file, &self.text, start..start + rest.find('\n').unwrap_or(rest.len()), message)
     }
+
+    /// Puts a guess of the encoding before the problems of the table, because a wrong one can have caused them.
+    pub(crate) fn refusal(&self, mut problems: Vec<Diagnostic>) -> Vec<Diagnostic> {
+        if let Some(guess) = &self.guess {
+            problems.insert(0, Diagnostic::of_file(self.file, guess.clone()).with_help(save_as_csv_utf8()));
+        }
+        problems
+    }
+}
+
+fn save_as_csv_utf8() -> Text {
+    text!("save it as \"CSV UTF-8\"")
 }
 
 /// Parses a number with a decimal point or a decimal comma, and with digits of any width.

@@ -87,6 +87,15 @@ fn any_encoding_gives_the_same_students() {
 }
 
 #[test]
+fn a_roster_that_is_refused_after_a_guess_names_the_guess_first() {
+    for (text, problem) in [("이름\n똠\n", "has no header"), ("id,name\n,똠\n", "has no id")] {
+        let problems = Roster::default().add("roster.csv", &EUC_KR.encode(text).0).unwrap_err();
+        assert!(problems[0].message.en.contains("labkit has guessed its encoding"), "{problems:#?}");
+        assert!(problems[1].message.en.contains(problem), "{problems:#?}");
+    }
+}
+
+#[test]
 fn an_invalid_row_is_reported_with_its_line() {
     check_problem(
         "id,name\r\n12,Sora\r\n\r\n012,Bomi\r\n",
