@@ -52,7 +52,7 @@ async function confirm(user, name) {
   await user.page.locator("dialog").waitFor({ state: "detached" });
 }
 
-/** @param {Student} staff @param {string} roster */
+/** @param {Student} staff @param {string | Buffer} roster */
 async function uploadRoster(staff, roster) {
   await staff.press("Students");
   const [chooser] = await Promise.all([staff.page.waitForEvent("filechooser"), staff.press("Upload a roster…")]);
@@ -65,6 +65,14 @@ async function setDeadline(staff, due) {
   await staff.page.getByRole("row", { name: "Keys and revisions" }).getByRole("button").click();
   await staff.page.getByLabel("Deadline", { exact: true }).fill(due);
 }
+
+test("the preview of a roster names a guessed encoding", async (context) => {
+  const room = await serveClass({ course });
+  context.after(room.close);
+  const staff = await open(room.wall);
+  await uploadRoster(staff, Buffer.from("id,name\n1,Jürgen Müller\n", "latin1"));
+  await staff.sees("dialog", "guessed its encoding: windows-1252");
+});
 
 test("a term runs from the roster to a released grade and a make-up", THOROUGH, async (context) => {
   const room = await serveClass({ course });

@@ -1,6 +1,6 @@
 // The students and the assistants, with the roster that lists the students.
 
-import { t } from "../../book/messages.js";
+import { localized, t } from "../../book/messages.js";
 import { element } from "../../book/page.js";
 import { button, chooseFiles, download, openDialog } from "../../lab/controls.js";
 import { read } from "../api.js";
@@ -78,7 +78,7 @@ async function previewRoster(staff, index, path, file) {
   /** @param {boolean} preview @returns {Promise<RosterEffect>} */
   const send = (preview) =>
     staff.get(`roster.csv?index=${index}&preview=${preview}`, { method: "POST", body: file }).then(read);
-  const { added, changed, left } = await send(true);
+  const { added, changed, left, guesses } = await send(true);
   /** @param {string} title @param {string[]} names */
   const part = (title, names, classes = "") =>
     element(
@@ -97,6 +97,7 @@ async function previewRoster(staff, index, path, file) {
     : t("With a roster, each student gets a personal link, and the workshop's link stops working.");
   const dialog = openDialog(
     file.name,
+    ...guesses.map((guess) => element("p", { class: "notice warning" }, localized(guess))),
     part(t("New", { context: "students" }), added),
     part(t("Corrected"), changed),
     part(t("Dropped"), left, left.length > 0 ? "drops" : ""),

@@ -67,6 +67,8 @@ pub(crate) struct RosterEffect {
     pub added: Vec<String>,
     pub changed: Vec<String>,
     pub left: Vec<String>,
+    /// Names the files whose encoding was guessed.
+    pub guesses: Vec<Text>,
 }
 
 /// `POST staff/assistant` and `staff/withdraw`

@@ -277,13 +277,15 @@ impl Staff<'_> {
             let name = shown_path(&path);
             roster.add(&name, &content).map_err(|problems| Refusal::invalid(describe_problems(&problems)))?;
         }
-        if is_preview {
+        let changes = if is_preview {
             let before = folder.members()?.all;
-            return Ok(effect(&before, &follow_roster(before.clone(), &roster).members));
-        }
-        folder.replace_roster(index, bytes)?;
-        self.room.record(self.change(text!("replaced the roster")));
-        self.room.follow(&roster, &self.author)
+            effect(&before, &follow_roster(before.clone(), &roster).members)
+        } else {
+            folder.replace_roster(index, bytes)?;
+            self.room.record(self.change(text!("replaced the roster")));
+            self.room.follow(&roster, &self.author)?
+        };
+        Ok(RosterEffect { guesses: roster.guesses, ..changes })
     }
 }
 
