@@ -115,14 +115,18 @@ fn read_first_form(
         screen.print_error(note);
     }
     let folder = if is_container { path } else { path.parent().unwrap_or(Path::new("")) };
+    let mut export = None;
     let read = match lab_around(canonical) {
         Some(lab_folder) => load_submission_in_lab(&files, &FolderFiles::new(lab_folder), &lab.lab),
         None => match counted_version(&files, lab, |version, options| replayer.report(version, options))? {
-            Some(version) => load_submission(&version, "", &lab.lab),
+            Some((version, kept)) => {
+                export = Some(kept);
+                load_submission(&version, "", &lab.lab)
+            }
             None => load_submission(&files, "", &lab.lab),
         },
     };
-    let kept = files.kept(canonical, &[]);
+    let kept = export.unwrap_or_else(|| files.kept(canonical, &[]));
     match read {
         Ok(submission) => Ok(Ok(NamedSubmission::new(submission, kept))),
         Err(problems) => {

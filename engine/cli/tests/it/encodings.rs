@@ -4,6 +4,7 @@ use encoding_rs::{EUC_KR, Encoding, WINDOWS_1252};
 use serde_json::Value;
 
 use crate::home::{CommandOutput, Home};
+use crate::recorded_work::{ON_TIME, Student};
 use crate::submission_forms::{utf16, zipped};
 
 const SUBMISSION: &str = "apiVersion: labkit.dev/v1\nkind: Submission\nlab: words\n";
@@ -185,6 +186,17 @@ fn a_program_in_utf16_without_a_mark_leaves_the_grade_pending() {
     let graded = &class["submissions"][0];
     assert_eq!(graded["outcome"], "unreadable");
     assert!(graded["problems"].to_string().contains(NUL_NOTICE), "{graded}");
+}
+
+#[test]
+fn run_names_the_guess_for_an_export() {
+    let home = Home::new();
+    let task = "  - id: put\n    title: Put\n    checks: [{id: why, title: Why, points: 1, answer: {id: why, equals: \"1\"}}]\n";
+    home.write_lab("keys", &format!("cluster: {{etcd: {{members: 1}}}}\ntasks:\n{task}"));
+    let export = Student::new("keys").answer("한국어로 쓴 답입니다", 0, ON_TIME).export();
+    home.write("keys.labkit.json", encoded(EUC_KR, &export));
+    let report = home.replay("./keys", "keys.labkit.json", "1");
+    assert!(report["warnings"].to_string().contains("guessed its encoding: EUC-KR"), "{report}");
 }
 
 #[test]

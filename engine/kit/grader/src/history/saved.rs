@@ -161,13 +161,13 @@ impl SavedWork {
     }
 }
 
-/// Returns a folder with the version of an export that `labkit grade` would count. Returns `None` if the files have no
-/// readable history. `replay` grades one version.
+/// Returns a folder with the version of an export that `labkit grade` would count, and the copy of that export. Returns
+/// `None` if the files have no readable history. `replay` grades one version.
 pub fn counted_version(
     files: &SubmissionFiles,
     lab: &LabFolder,
     replay: impl Fn(&Submission, &GradeOptions) -> Result<Report, Failure>,
-) -> Result<Option<MemoryFiles>, Failure> {
+) -> Result<Option<(MemoryFiles, Kept)>, Failure> {
     let Some(file) = files.read_export() else { return Ok(None) };
     let Ok(Some(saved)) = SavedWork::of_export(&file.content, lab.name()) else { return Ok(None) };
     let candidates = saved.candidates(lab);
@@ -183,7 +183,8 @@ pub fn counted_version(
             Choice::Decided(decision) => break decision.counted.map(|counted| counted.candidate.version),
         }
     };
-    Ok(counted.and_then(|version| saved.files_of(version).ok()))
+    let version = counted.and_then(|version| saved.files_of(version).ok());
+    Ok(version.map(|files| (files, Kept::of_file(SUBMISSION, file))))
 }
 
 /// Replays a version with the variants that the student worked on, and returns its points. An invalid one has none.
