@@ -179,6 +179,28 @@ test("Today refuses an export and a backup of a newer release, and changes nothi
   }
 });
 
+test("a backup takes a journal that was set aside to another browser", async (context) => {
+  const journal = '{"kept":{"at":';
+  const student = await newStudent(context);
+  await seed(student, {}, { [NAME]: journal });
+  await student.page.goto(LAB);
+  await student.page.locator(".lab-start > button").click();
+  await student.download(() => student.press("Export it and start over"));
+  await waitUntilStored(student.page, /^(?!.*\{"kept":\{"at":\n).*"entry"/s);
+  await seed(student, {});
+  const backup = await fileOf(student, "Make a backup");
+
+  const moved = await newStudent(context);
+  await seed(moved, {});
+  await upload(moved, backup);
+  await moved.sees(".work-status", "1 lab was restored");
+  await upload(moved, backup);
+  await moved.sees(".work-status", "1 lab is unchanged");
+  const { labs } = JSON.parse((await fileOf(moved, "Make a backup")).buffer.toString());
+  assert.deepEqual(labs[NAME].damagedJournals, [journal]);
+  assert.doesNotMatch(labs[NAME].work, /\{"kept":\{"at":\n/);
+});
+
 test("a lab refuses the stored work of a newer release, and keeps it", async (context) => {
   const student = await newStudent(context);
   await seed(student, {}, { [NAME]: NEWER });

@@ -9,6 +9,14 @@ import { keysIn, resultOf } from "./database.js";
 /** Begins the name of a line that holds an unreadable journal. */
 export const UNREADABLE_PREFIX = "journal/";
 
+/**
+ * Returns the unreadable journals that a lab no longer reports. They have the revision 0, which `textOf` skips.
+ * @param {Pick<import("./storage.js").StoredWork, "lines">} work
+ */
+export function journalsSetAside({ lines }) {
+  return [...lines.values()].filter(({ revision }) => revision === 0).map(({ line }) => line);
+}
+
 /** Returns the keys that may have a journal. @param {IDBObjectStore} store @param {string} prefix */
 export async function keysOfJournals(store, prefix) {
   const keys = await keysIn(store, IDBKeyRange.bound([prefix], [`${prefix}\uffff`]));

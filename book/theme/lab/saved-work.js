@@ -3,7 +3,7 @@
 
 import { t } from "../book/messages.js";
 import { mergeCopies } from "./ask-engine.js";
-import { UNREADABLE_PREFIX } from "./journals.js";
+import { journalsSetAside, UNREADABLE_PREFIX } from "./journals.js";
 import { applyChanges, keyOf, readWork, textOf, writeChanges, writeOwner } from "./storage.js";
 
 /** @import { WorkSummary } from "./protocol" */
@@ -111,6 +111,21 @@ export class SavedWork {
     if (journals.length > 0) this.save({ changes: {} });
   }
 
+  /** Adds the journals that another browser has set aside. Returns whether one is new. @param {string[]} journals */
+  async addJournalsSetAside(journals) {
+    const own = journalsSetAside(this);
+    const added = journals.filter((journal) => !own.includes(journal));
+    if (added.length === 0) return false;
+    for (const line of added) {
+      // Draw the name, because the journals of every browser are numbered from 0.
+      const name = UNREADABLE_PREFIX + crypto.getRandomValues(new Uint32Array(1))[0];
+      this.lines.set(name, { line, revision: 0 });
+      this.#changed.add(name);
+    }
+    await this.save({ changes: {} });
+    return true;
+  }
+
   /** Stops listening to other tabs, and gives up the changes that are not stored. */
   close() {
     clearTimeout(this.#retry);
@@ -146,9 +161,9 @@ export class SavedWork {
 
 /**
  * Adds copies to the stored work of a lab, and stops that lab in other tabs. Returns whether that has changed anything.
- * @param {string} lab @param {string[]} copies
+ * @param {string} lab @param {string[]} copies @param {string[]} [damagedJournals] These are stored, but never read.
  */
-export async function mergeWork(lab, copies) {
+export async function mergeWork(lab, copies, damagedJournals = []) {
   let problem = "";
   const work = new SavedWork(lab, {
     onSaved() {},
@@ -162,9 +177,10 @@ export async function mergeWork(lab, copies) {
   try {
     await work.claim();
     if (problem) throw new Error(problem);
-    const hasChanged = await work.merge(copies);
+    const hasNewWork = copies.length > 0 && (await work.merge(copies));
+    const hasNewJournals = await work.addJournalsSetAside(damagedJournals);
     if (problem) throw new Error(problem);
-    return hasChanged;
+    return hasNewWork || hasNewJournals;
   } finally {
     work.close();
   }

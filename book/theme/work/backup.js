@@ -4,6 +4,7 @@ import { t } from "../book/messages.js";
 import { stored } from "../book/page.js";
 import { labsWithProgress, progressOf } from "../book/progress.js";
 import { askEngine } from "../lab/ask-engine.js";
+import { journalsSetAside } from "../lab/journals.js";
 import { newerRelease } from "../lab/release.js";
 import { keyOf, listWork, readWork, textOf } from "../lab/storage.js";
 
@@ -11,6 +12,7 @@ import { keyOf, listWork, readWork, textOf } from "../lab/storage.js";
  * @typedef {object} LabState What the browser stores for a lab, a drill or the playground.
  * @property {string} [work] Any text that the engine reads as work: the stored lines, a journal or an export.
  * @property {string[]} [moreWork] Further such texts, which have not been merged into `work`.
+ * @property {string[]} [damagedJournals] The unreadable journals that the lab has set aside.
  * @property {import("../book/progress.js").Progress} [progress]
  * @property {string} [drafts] See drafts.js.
  * @property {string} [forbidden] See forbidden.js.
@@ -34,8 +36,11 @@ export async function readLabs() {
   /** @type {Map<string, LabState>} */
   const labs = new Map();
   for (const lab of new Set([...(await listWork()).keys(), ...labsWithProgress()].sort())) {
+    const work = await readWork(keyOf(lab));
+    const journals = journalsSetAside(work);
     labs.set(lab, {
-      work: textOf(await readWork(keyOf(lab))) || undefined,
+      work: textOf(work) || undefined,
+      damagedJournals: journals.length > 0 ? journals : undefined,
       progress: progressOf(lab) ?? undefined,
       drafts: stored(`${keyOf(lab)}:drafts`) ?? undefined,
       forbidden: stored(`${keyOf(lab)}:forbidden`) ?? undefined,
@@ -162,9 +167,10 @@ function backupOfExports(texts, summaries) {
 /** Checks everything but the content of the work. @param {LabState} state */
 function isValid(state) {
   try {
-    const { work, progress, drafts = "[]", forbidden = "" } = state;
+    const { work, damagedJournals = [], progress, drafts = "[]", forbidden = "" } = state;
     return (
-      (work !== undefined || progress !== undefined) &&
+      (work !== undefined || progress !== undefined || damagedJournals.length > 0) &&
+      damagedJournals.every((journal) => typeof journal === "string") &&
       copiesIn(state).every((copy) => typeof copy === "string") &&
       (progress === undefined || [progress.points, progress.pointsMax, progress.changed].every(Number.isSafeInteger)) &&
       typeof drafts === "string" &&

@@ -50,7 +50,8 @@ export async function restore(file, host, titleOf) {
 /** Returns whether the lab has changed. @param {string} lab @param {LabState} offered @param {LabState} own */
 async function restoreLab(lab, offered, own) {
   const copies = copiesIn(offered).filter((copy) => !copiesIn(own).includes(copy));
-  const hasNewWork = copies.length > 0 && (await mergeWork(lab, copies));
+  const journals = offered.damagedJournals?.filter((journal) => !own.damagedJournals?.includes(journal)) ?? [];
+  const hasNewWork = (copies.length > 0 || journals.length > 0) && (await mergeWork(lab, copies, journals));
   const progress = mergedProgress(offered, own);
   const drafts = mergedDrafts(offered, own);
   const forbidden = new Set([own, offered].flatMap((state) => state.forbidden?.split(" ") ?? []));
