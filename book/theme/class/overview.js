@@ -6,6 +6,7 @@ import { bookUrl, element, store } from "../book/page.js";
 import { lacksEngine } from "../engine/edition.js";
 import { button, openDialog, prose } from "../lab/controls.js";
 import { transact } from "../lab/database.js";
+import { journalsSetAside } from "../lab/journals.js";
 import { mergeWork } from "../lab/saved-work.js";
 import { deleteWork, keyOf, listWork, readWork, textOf } from "../lab/storage.js";
 import { missingEngineNotice } from "../lab/unavailable.js";
@@ -134,7 +135,8 @@ async function offerGuestWork(place) {
   if (labs.length === 0) return;
   const adopt = async () => {
     for (const lab of labs) {
-      await mergeWork(lab, [textOf(await readWork(GUEST_PREFIX + lab))]);
+      const work = await readWork(GUEST_PREFIX + lab);
+      await mergeWork(lab, [textOf(work)], journalsSetAside(work));
       await deleteWork(GUEST_PREFIX + lab);
     }
     adoptRecord(GUEST_PREFIX);
