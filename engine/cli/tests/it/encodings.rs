@@ -34,9 +34,19 @@ tasks:
       - {id: word, title: The word, points: 1, has: {of: configmap/words, fields: {data: {word: WORD}}}}
 ";
 
-/// Writes a lab whose only point is for a ConfigMap with this word.
+/// Without a course of its own, each gradebook would load all labs of the built-in course.
+const COURSE: &str = "\
+apiVersion: labkit.dev/v1
+kind: Course
+id: words
+title: Words
+sessions: [{id: one, title: One, labs: [words]}]
+";
+
+/// Writes a course with one lab, whose only point is for a ConfigMap with this word.
 fn home_with_lab(word: &str) -> Home {
     let home = Home::new();
+    home.write("course.yaml", COURSE);
     home.write("words/lab.yaml", LAB.replace("WORD", word));
     home.write("words/README.md", "# Words\n\n{{task words}}\n");
     home.write("words/solution/words.yaml", manifest(word));
