@@ -103,6 +103,30 @@ fn runs_and_pods_follow_owners_and_state_what_they_find() {
 }
 
 #[test]
+fn runs_demands_the_traits_of_every_pod() {
+    check(
+        "cluster: basic",
+        &["run a --image=nginx:1.27 -l app=web", "run b --image=nginx:1.28 -l app=web"],
+        &[
+            ("runs: {of: pods -l app=web, image: nginx}", ""),
+            ("runs: {of: pods -l app=web, image: 'nginx:1.27'}", r#"pod/b: image: "nginx:1.28""#),
+            ("runs: {of: pods -l app=web, image: 'nginx:1.28'}", r#"pod/a: image: "nginx:1.27""#),
+        ],
+    );
+}
+
+#[test]
+fn an_object_that_waits_for_its_finalizer_is_not_gone() {
+    let held =
+        "apply -f -\n{apiVersion: v1, kind: ConfigMap, metadata: {name: held, finalizers: [a.example/b]}}";
+    check(
+        "cluster: {etcd: {}, apiServer: {}}",
+        &[held, "delete configmap held --wait=false"],
+        &[("gone: cm/held", "being deleted")],
+    );
+}
+
+#[test]
 fn an_old_version_that_still_serves_is_not_enough() {
     let commands =
         [WEB, "rollout status deployment/web", "rollout pause deployment/web", "set env deployment/web A=b"];
@@ -300,6 +324,20 @@ fn can_only_finds_a_permission_beyond_the_list() {
                 "canOnly: {as: jane, groups: [dev], rules: [{name: web}]}",
                 "get pods -n default: allowed (wanted forbidden)",
             ),
+        ],
+    );
+}
+
+#[test]
+fn can_only_finds_an_account_in_the_namespace_of_its_binding() {
+    let binding = "apply -f -\n{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: r}, \
+                   roleRef: {kind: Role, name: r}, subjects: [{kind: ServiceAccount, name: robot}]}";
+    check(
+        "cluster: {etcd: {}, apiServer: {flags: {authorization-mode: RBAC}}}",
+        &["create role r --verb=get --resource=pods", binding],
+        &[
+            ("canOnly: {as: 'system:serviceaccount:default:robot'}", "granted by: rolebinding/r"),
+            ("canOnly: {as: 'system:serviceaccount:kube-public:robot'}", ""),
         ],
     );
 }

@@ -135,6 +135,15 @@ fn work_after_an_exam_counts_only_if_it_is_accepted_or_the_time_is_extended() {
 }
 
 #[test]
+fn work_that_arrived_in_time_still_counts_after_the_exam_is_shortened() {
+    let home = class();
+    Student::new("quiz").put("a", 0, ON_TIME).send(&home, "1001");
+    let times = json!({"opens": "2020-02-01T09:00:00Z", "closes": "2020-02-01T10:00:00Z"});
+    home.write("fall/class.json", json!({"exams": {"quiz": times}}).to_string());
+    check(&home, GRADE_CLASS, "9");
+}
+
+#[test]
 fn work_before_a_reset_in_an_exam_can_be_accepted_from_an_export() {
     let home = class();
     let export = Student::new("quiz").put("a", 0, ON_TIME).reset(ON_TIME).put("b", 0, ON_TIME).export();

@@ -28,7 +28,10 @@ fn rules(policy: &str) -> Result<Rules, Vec<Diagnostic>> {
 /// Returns the gradebook of a student with 8 of 10 points.
 fn gradebook(policy: &str, outcome: Outcome, source: Source) -> Gradebook {
     let absent = GradedSubmission::absent("007", 10, Vec::new());
-    let submissions = vec![GradedSubmission { outcome, points: 8, source: Some(source), ..absent }];
+    gradebook_of(policy, vec![GradedSubmission { outcome, points: 8, source: Some(source), ..absent }])
+}
+
+fn gradebook_of(policy: &str, submissions: Vec<GradedSubmission>) -> Gradebook {
     let class = ClassReport {
         lab: "web".to_owned(),
         title: "Web".into(),
@@ -97,6 +100,24 @@ fn an_override_sets_the_points_the_deadline_or_the_time() {
     assert!(check("{student: 7, lab: web, submitted: 2026-10-07 09:00}", "LATE", 6.4).is_empty());
     let unused = check("{student: 8, lab: web, points: 1}", "2026-10-01 09:00", 8.0);
     assert!(unused[0].en.starts_with("web: the override for 8 has no effect"), "{unused:?}");
+}
+
+#[test]
+fn the_latest_deadline_that_the_platform_gives_to_a_team_applies_to_each_member() {
+    let member = |student: &str, due: &str| GradedSubmission {
+        outcome: Outcome::Graded,
+        points: 8,
+        source: Some(Source {
+            platform: Some(Platform::Moodle),
+            group: Some("red".to_owned()),
+            submitted: Some("2026-10-11 12:00".to_owned()),
+            due: Some(due.to_owned()),
+            ..Source::default()
+        }),
+        ..GradedSubmission::absent(student, 10, Vec::new())
+    };
+    let team = vec![member("007", "2026-10-10 12:00"), member("008", "2026-10-12 12:00")];
+    assert_eq!(gradebook_of(PENALTY, team).rows[0].grades[0].score, Some(8.0));
 }
 
 #[test]
