@@ -332,7 +332,13 @@ export type Poll = { quiz: string; question: string; choices: Array<ChoiceCount>
 export type ChoiceCount = { choice: string; count: number };
 
 /** The reply to `POST staff/roster.csv?index=N`, whose body is the file. With `&preview=true`, nothing changes. */
-export type RosterEffect = { added: Array<string>; changed: Array<string>; left: Array<string> };
+export type RosterEffect = {
+  added: Array<string>;
+  changed: Array<string>;
+  left: Array<string>;
+  /** Names the files whose encoding was guessed. */
+  guesses: Array<Text>;
+};
 
 /** An item in the reply to `POST staff/questions`. */
 export type Question = {
