@@ -275,7 +275,7 @@ fn thorough_a_command_that_builds_nothing_leaves_the_grades_pending() {
     let grade = ["grade", "./program", "class", "--out", "grades", "--cluster", "a"];
     let graded = clusters.run(&[&grade[..], &["--build", "echo no daemon; false"]].concat());
     graded.exits_with(1).err_has(&["no daemon", "ana, bo, cy (waiting for a build)"]);
-    clusters.run(&grade).exits_with(0).err_has(&["without --build"]);
+    clusters.run(&grade).exits_with(2).err_has(&["without --build"]);
 
     let run = ["run", "./program", "--submission", "class/ana", "--cluster", "a", "--build", BUILD];
     clusters.run(&run).exits_with(0);
@@ -311,7 +311,9 @@ fn thorough_a_cluster_takes_over_from_one_that_fails_and_a_run_resumes() {
     let child = begin(&clusters, &["a", "b"]);
     drop(clusters.running.remove("a"));
     home.write("go", "");
-    CommandOutput::of(child.wait_with_output().unwrap()).exits_with(0).err_has(&["stops using it"]);
+    CommandOutput::of(child.wait_with_output().unwrap())
+        .exits_with(0)
+        .err_has(&["stops using the cluster a"]);
     check_grades(&home, &[("ana", "graded", 1), ("bo", "graded", 1), ("cy", "graded", 1)]);
 
     write_work(&home, "class/di", POD, waiting);

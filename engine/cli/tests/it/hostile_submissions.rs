@@ -373,8 +373,8 @@ fn thorough_hostile_submissions_have_no_effect() {
             .iter()
             .filter(|(path, _)| !path.contains("/.pictures/") && !path.contains("/.submissions/"))
             .count(),
-        rows.len() * 2 + 5,
-        "two reports for each student, the summaries and the HTML report"
+        rows.len() * 2 + 6,
+        "two reports for each student, the summaries, the HTML report and the list of labkit's own files"
     );
     for (path, bytes) in &reports {
         let text = String::from_utf8_lossy(bytes);
