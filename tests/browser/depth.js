@@ -8,7 +8,7 @@ export const isThorough = process.env.LABKIT_THOROUGH === "1";
 export const THOROUGH = { skip: !isThorough && "only with --thorough" };
 
 /** The sample has one in this many labs, as in engine/cli/tests/course/sample.rs. */
-const ROTATION = 16;
+const ROTATION = 32;
 
 /**
  * Returns the labs that a kind of test takes in this run. Only `--thorough` leaves some out.

@@ -18,7 +18,7 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::sync::LazyLock;
 
-pub use depth::{is_thorough, number_in, seeds};
+pub use depth::{is_thorough, number_in, seeds, takes_all};
 pub use golden::{bless, check_golden, is_blessing};
 
 /// The minor version of the installed kubectl, or 0 if there is none.

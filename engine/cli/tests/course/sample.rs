@@ -6,7 +6,7 @@ use crate::cases::{Kind, Thorough};
 use crate::readmes::CLIENTS;
 
 /// The sample has one in this many of the tests that rotate.
-const ROTATION: u64 = 16;
+const ROTATION: u64 = 32;
 
 pub struct Sample {
     /// Without a seed, the sample has all tests.

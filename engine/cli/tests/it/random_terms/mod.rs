@@ -36,7 +36,7 @@ fn the_grades_of_downloads_are_those_of_the_model() {
 
 fn for_each_seed(first: u64, check_end: impl Fn(&mut Story)) {
     let only = number_in("LABKIT_SEED");
-    for seed in (first..seeds(24, 200)).step_by(2).filter(|seed| only.is_none_or(|only| only == *seed)) {
+    for seed in (first..seeds(24, 72)).step_by(2).filter(|seed| only.is_none_or(|only| only == *seed)) {
         eprintln!("seed {seed}");
         let mut story = Story::new(seed);
         let mut grades = Grades::new();

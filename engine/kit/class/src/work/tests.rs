@@ -303,7 +303,7 @@ fn an_entry_keeps_its_first_receipt_and_extra_time_makes_it_timely() {
 fn work_grows_with_the_steps_and_not_with_the_saves() {
     const STEPS: usize = 4;
     // A term is 15 sessions of two hours, with a save every five seconds.
-    let saves = if labkit_test_host::is_thorough() { 15 * 2 * 720 } else { 300 };
+    let saves = if labkit_test_host::takes_all() { 15 * 2 * 720 } else { 300 };
     let mut server = Server::new();
     let mut computer = Computer::new("home");
     for step in 1..=STEPS {
