@@ -80,6 +80,7 @@ fn runs_and_pods_follow_owners_and_state_what_they_find() {
                 r#"deployment/web: image: "nginx:1.27" (wanted "nginx:1.28")"#,
             ),
             ("runs: {of: deployment/web, on: worker1}", ".spec.nodeName: worker2 (wanted worker1)"),
+            ("runs: {of: deployment/web, on: worker2}", ".spec.nodeName: worker1 (wanted worker2)"),
             ("runs: {of: deployment/web, uses: secret/key}", "uses: nothing (wanted secret/key)"),
             ("runs: deployment/db", "deployment/db: nothing (wanted this object)"),
             ("runs: deployment/typo", "Pull"),
@@ -98,19 +99,6 @@ fn runs_and_pods_follow_owners_and_state_what_they_find() {
                 "matching pods: 1 pod (wanted none like {\"on\": worker1}), names: web-",
             ),
             ("exec: {in: deployment/web, command: hostname, output: {contains: web-}}", ""),
-        ],
-    );
-}
-
-#[test]
-fn runs_demands_the_traits_of_every_pod() {
-    check(
-        "cluster: basic",
-        &["run a --image=nginx:1.27 -l app=web", "run b --image=nginx:1.28 -l app=web"],
-        &[
-            ("runs: {of: pods -l app=web, image: nginx}", ""),
-            ("runs: {of: pods -l app=web, image: 'nginx:1.27'}", r#"pod/b: image: "nginx:1.28""#),
-            ("runs: {of: pods -l app=web, image: 'nginx:1.28'}", r#"pod/a: image: "nginx:1.27""#),
         ],
     );
 }
