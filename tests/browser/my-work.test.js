@@ -63,7 +63,7 @@ async function seed({ page }, local, work = {}) {
 /** Returns all that the site has stored, except for the owners of the work and what Today derives. @param {Student} student */
 async function storage({ page }) {
   const entries = await page.evaluate(() => Object.entries(localStorage));
-  const local = Object.fromEntries(entries.filter(([key]) => !/:(record$|today:)/.test(key)));
+  const local = Object.fromEntries(entries.filter(([key]) => !/^labkit-students:|:(record$|today:)/.test(key)));
   return { local, work: await storedWork(page) };
 }
 
