@@ -34,6 +34,9 @@ updates:
     cooldown: {default-days: 7}
     groups:
       npm: {patterns: ["*"]}
+    ignore:
+      # From 1.65 on, it sends a command that Firefox ESR 153 lacks.
+      - {dependency-name: playwright-core}
 
   - package-ecosystem: pip
     directories: [/scripts, /tests/clients]
