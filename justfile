@@ -76,7 +76,7 @@ dist:
 test-install *SOURCE:
     scripts/release/test-install {{SOURCE}}
 
-# Runs benchmarks: budgets, etcd, api, cluster, course, live and kubectl, or those in NAMES. `browser` measures the page, `class` loads the class server, and `build` times the first build.
+# Runs benchmarks: budgets, etcd, api, cluster, course, live and kubectl, or those in NAMES. `browser` measures the page, `class` loads the class server, `build` times the first build, and `waits` what users wait for.
 bench *NAMES:
     scripts/bench {{NAMES}}
 
