@@ -51,7 +51,8 @@ fn guess_encoding(bytes: &[u8]) -> Option<&'static Encoding> {
 pub fn to_text(bytes: &[u8]) -> Decoded {
     let guess = guess_encoding(bytes);
     let (text, _, has_errors) = guess.unwrap_or(UTF_8).decode(bytes);
-    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let text =
+        if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text.into_owned() };
     Decoded { text, guess: guess.map(Encoding::name), has_errors }
 }
 

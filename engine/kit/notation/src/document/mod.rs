@@ -2,6 +2,7 @@
 
 mod compact;
 mod decode;
+mod fields;
 mod limits;
 mod lookalikes;
 mod manifest;
@@ -11,6 +12,7 @@ mod tree;
 
 pub use compact::{to_compact_yaml, to_flow_yaml};
 pub use decode::{Decoded, decode, decode_leniently, encoding_notice, to_text};
+pub use fields::Fields;
 pub use lookalikes::{add_quote_help, with_plain_spaces};
 pub use manifest::parse_manifest;
 pub use scalars::{

@@ -13,6 +13,7 @@ use saphyr_parser::{Event, Span};
 use serde_json::{Map, Value};
 
 use super::decode::decode;
+use super::fields::{Fields, Selection};
 use super::lookalikes::{find_cause, invalid_yaml};
 use super::scalars::{anchor_id, is_ambiguous};
 use crate::FILE_BYTES_MAX;
@@ -86,9 +87,20 @@ impl Document {
 
     /// Parses a file with a single document. Reports all problems that can be found without a schema.
     pub fn parse(file: &str, text: &str) -> Result<Document, Vec<Diagnostic>> {
+        Document::parse_selection(file, text, Fields::All)
+    }
+
+    /// Returns at least these fields of a document. Mistakes in the others may go unnoticed.
+    pub fn parse_fields(text: &str, fields: Fields) -> Option<Value> {
+        // An alias can have its anchor in a field that was skipped.
+        let parsed = Document::parse_selection("", text, fields).or_else(|_| Document::parse("", text));
+        Some(parsed.ok()?.value())
+    }
+
+    fn parse_selection(file: &str, text: &str, fields: Fields) -> Result<Document, Vec<Diagnostic>> {
         let source: Arc<str> = text.into();
         let mut reader = Reader::new(file, &source);
-        let root = reader.read();
+        let root = reader.read(fields);
         match root {
             Some(root) if reader.problems.is_empty() => {
                 Ok(Document { file: file.to_owned(), source, root, redirects: Vec::new() })
@@ -286,17 +298,22 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the root, or `None` after a problem that ends the reading.
-    fn read(&mut self) -> Option<Node> {
+    fn read(&mut self, fields: Fields) -> Option<Node> {
         let source = self.source;
+        let mut selection = Selection::new(fields);
         let mut has_document = false;
         for event in yaml_events(source) {
             let (event, span) = match event {
-                Ok((event, span)) => (event, self.byte_range(&span)),
+                Ok(parsed) => parsed,
                 Err(error) => {
                     self.syntax_error(error.marker().index(), error.info());
                     return None;
                 }
             };
+            if !selection.keeps(&event) {
+                continue;
+            }
+            let span = self.byte_range(&span);
             if matches!(event, Event::DocumentStart(_)) {
                 if has_document {
                     self.problem(span, text!("found a second YAML document; only one is allowed per file"));
@@ -311,6 +328,10 @@ impl<'a> Reader<'a> {
             if let Some(message) = self.exceeded_limit() {
                 self.problem(span, message);
                 return None;
+            }
+            if selection.is_complete() {
+                self.end_collection(span.end);
+                break;
             }
         }
         let is_empty = matches!(&self.root, None | Some(Node { kind: Kind::Scalar(Value::Null, _), .. }));
