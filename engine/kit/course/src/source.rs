@@ -27,6 +27,11 @@ pub trait Files {
     fn are_validated(&self) -> bool {
         false
     }
+
+    /// Returns files that are faster to read, and have the same outline and syllabus. No lab can be run from them.
+    fn for_lists(&self) -> Option<Box<dyn Files + '_>> {
+        None
+    }
 }
 
 /// Files in memory, by path.

@@ -4,18 +4,18 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use labkit_notation::document::decode;
+use labkit_notation::document::{Fields, decode};
 use labkit_text::{Language, Text};
 use regex::{Captures, Regex};
 use serde::{Deserialize, Serialize};
 
 use crate::course::{Course, CourseSession};
 use crate::drills::{QUESTIONS, question_folder};
-use crate::lab::Lab;
-use crate::load::parse_lab;
+use crate::load::read_fields;
 use crate::page::{Kind, Page, PlacedQuiz, QuizId, without_markup, without_mentions};
 use crate::source::{Files, join};
-use crate::translations::{choose, languages_of};
+use crate::summary::LabSummary;
+use crate::translations::{choose, possible_languages};
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Syllabus {
@@ -67,12 +67,15 @@ impl Syllabus {
     /// Builds the syllabus of a course. `find_lab` returns the lab in a folder.
     ///
     /// Exam handouts are left out, and so are files that cannot be read: the commands that use them report why.
-    pub fn of<'a>(
+    pub fn of<L: Into<LabSummary>>(
         files: &dyn Files,
         course: &Course,
-        find_lab: impl Fn(&str) -> Option<&'a Lab>,
+        find_lab: impl Fn(&str) -> Option<L>,
     ) -> Syllabus {
-        let numbers = course.numbers(|folder| find_lab(folder)?.metadata.number.clone());
+        let for_lists = files.for_lists();
+        let files = for_lists.as_deref().unwrap_or(files);
+        let find_lab = |folder: &str| -> Option<LabSummary> { find_lab(folder).map(Into::into) };
+        let numbers = course.numbers(|folder| find_lab(folder)?.metadata.number);
         let mut sessions = Vec::new();
         for session in &course.sessions {
             let mut lessons = Vec::new();
@@ -84,7 +87,7 @@ impl Syllabus {
                 if let Some(lab) = find_lab(&entry.lab)
                     && lab.mode().shows_results()
                 {
-                    lessons.push(Lesson::of_lab(files, &entry.lab, &numbers[&entry.lab], lab));
+                    lessons.push(Lesson::of_lab(files, &entry.lab, &numbers[&entry.lab], &lab));
                 }
             }
             sessions.push(Session { id: session.id.clone(), title: session.title.clone(), lessons });
@@ -143,7 +146,7 @@ impl Likeness {
 }
 
 impl Lesson {
-    fn of_lab(files: &dyn Files, folder: &str, number: &str, lab: &Lab) -> Lesson {
+    fn of_lab(files: &dyn Files, folder: &str, number: &str, lab: &LabSummary) -> Lesson {
         let name = &lab.metadata.name;
         Lesson {
             name: name.clone(),
@@ -183,7 +186,7 @@ impl Lesson {
 /// Returns the quizzes with options of the lesson `name`. They have the same IDs in all languages of its page.
 pub fn quizzes_of(name: &str, pages: &BTreeMap<Language, String>) -> Vec<LessonQuiz> {
     let parsed: BTreeMap<Language, Vec<PlacedQuiz<'_>>> =
-        pages.iter().map(|(language, markdown)| (*language, Page::parse(markdown).quizzes())).collect();
+        pages.iter().map(|(language, markdown)| (*language, Page::parse_quizzes(markdown))).collect();
     let Some((_, original)) = choose(&parsed, Language::En) else { return Vec::new() };
     let mut quizzes = Vec::new();
     for placed in original.iter().filter(|placed| !placed.quiz.options.is_empty()) {
@@ -215,7 +218,7 @@ fn last_paragraph(markdown: &str) -> String {
 /// Reads the README of a folder in each of its languages.
 pub fn read_pages(files: &dyn Files, folder: &str) -> BTreeMap<Language, String> {
     let mut pages = BTreeMap::new();
-    for language in languages_of(files, folder, "README") {
+    for language in possible_languages(files, folder) {
         if let Some(page) = read_text(files, &join(folder, &language.markdown_file("README"))) {
             pages.insert(language, page);
         }
@@ -224,8 +227,8 @@ pub fn read_pages(files: &dyn Files, folder: &str) -> BTreeMap<Language, String>
 }
 
 fn read_question(files: &dyn Files, name: &str) -> Option<Question> {
-    let definition = read_text(files, &join(&question_folder(name), "lab.yaml"))?;
-    serde_json::from_value(parse_lab(&definition)?).ok()
+    const FIELDS: Fields = Fields::Keys(&[("title", Fields::All), ("minutes", Fields::All)]);
+    read_fields(files, &join(&question_folder(name), "lab.yaml"), FIELDS)
 }
 
 fn read_text(files: &dyn Files, path: &str) -> Option<String> {

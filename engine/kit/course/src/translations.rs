@@ -33,11 +33,15 @@ pub fn without_language(file: &str) -> String {
 
 /// Lists the languages in which a page exists.
 pub(crate) fn languages_of(files: &dyn Files, folder: &str, stem: &str) -> Vec<Language> {
+    let is_there = |language: &Language| !is_absent(files, &join(folder, &language.markdown_file(stem)));
+    possible_languages(files, folder).into_iter().filter(is_there).collect()
+}
+
+/// Lists the languages in which a page of a folder may exist.
+pub(crate) fn possible_languages(files: &dyn Files, folder: &str) -> BTreeSet<Language> {
     let names = files.list(folder);
     let listed = names.iter().filter_map(|name| split(name)).map(|(_, language)| language);
-    let languages: BTreeSet<Language> = Language::built_in().chain(listed).collect();
-    let is_there = |language: &Language| !is_absent(files, &join(folder, &language.markdown_file(stem)));
-    languages.into_iter().filter(is_there).collect()
+    Language::built_in().chain(listed).collect()
 }
 
 /// Chooses a page for a reader: in the closest language, else in English, else in any.

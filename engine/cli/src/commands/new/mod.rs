@@ -12,7 +12,7 @@ use clap::{Args, Subcommand};
 use include_dir::{Dir, include_dir};
 use labkit_cluster::programs::TYPES;
 use labkit_commands::help::examples;
-use labkit_course::load_course;
+use labkit_course::load_languages;
 use labkit_draft::template::TemplateValues;
 use labkit_draft::{is_name, suggested_name};
 use labkit_files::Files;
@@ -215,10 +215,12 @@ fn new_folder(what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Fai
     Ok(folder)
 }
 
-/// Returns the languages of the course, or the built-in ones if there is no readable course.
+/// Returns the languages of the course, or the built-in ones if there is no readable course with a page.
 fn languages(course: Option<&Path>) -> Vec<Language> {
-    let course = course.and_then(|folder| load_course(course_files(Some(folder)).as_ref()).ok());
-    course.map_or_else(|| Language::built_in().collect(), |course| course.languages())
+    match course.map(|folder| load_languages(course_files(Some(folder)).as_ref())) {
+        Some(Ok(languages)) if !languages.is_empty() => languages,
+        _ => Language::built_in().collect(),
+    }
 }
 
 fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {

@@ -19,6 +19,7 @@ use serde_json::Value;
 use crate::variants::mix_bits;
 
 pub use cause::Cause;
+pub(crate) use cause::CauseKind;
 pub use exam::{Domain, DrillExam};
 
 /// The catalogue's folder in a course.

@@ -18,6 +18,14 @@ use crate::source::{Files, MemoryFiles, files_below, is_absent, join};
 
 /// Loads a course's drills, if it has any.
 pub fn load_drills(files: &dyn Files) -> Result<Option<Drills>, Vec<Diagnostic>> {
+    load_drills_with(files, |application| load_catalogue(files, application))
+}
+
+/// Finds the applications, loads each of them, and adds the exam.
+pub(super) fn load_drills_with(
+    files: &dyn Files,
+    load: impl Fn(&str) -> Result<Catalogue, Vec<Diagnostic>>,
+) -> Result<Option<Drills>, Vec<Diagnostic>> {
     let mut drills = Drills { catalogues: Vec::new(), exam: None };
     let mut problems = Vec::new();
     let mut applications = vec![MAIN.to_owned()];
@@ -33,7 +41,7 @@ pub fn load_drills(files: &dyn Files) -> Result<Option<Drills>, Vec<Diagnostic>>
         }
     }
     for application in applications.iter().filter(|name| has_causes(files, &folder_of(name))) {
-        match load_catalogue(files, application) {
+        match load(application) {
             Ok(catalogue) => drills.catalogues.push(catalogue),
             Err(catalogue_problems) => problems.extend(catalogue_problems),
         }
@@ -50,7 +58,7 @@ pub fn load_drills(files: &dyn Files) -> Result<Option<Drills>, Vec<Diagnostic>>
 }
 
 /// Loads the lab, the README and the causes of one application.
-fn load_catalogue(files: &dyn Files, application: &str) -> Result<Catalogue, Vec<Diagnostic>> {
+pub(super) fn load_catalogue(files: &dyn Files, application: &str) -> Result<Catalogue, Vec<Diagnostic>> {
     let folder = folder_of(application);
     let path = join(&folder, "lab.yaml");
     let (loaded, part_problems) = read_lab(files, &folder)?;
@@ -146,7 +154,7 @@ fn has_causes(files: &dyn Files, folder: &str) -> bool {
 }
 
 /// The name and the path of each cause.
-fn cause_files(files: &dyn Files, folder: &str) -> Vec<(String, String)> {
+pub(super) fn cause_files(files: &dyn Files, folder: &str) -> Vec<(String, String)> {
     let folder = join(folder, "causes");
     let named = |file: String| {
         let name = file.strip_suffix(".yaml").or(file.strip_suffix(".yml"))?;

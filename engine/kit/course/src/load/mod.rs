@@ -4,6 +4,7 @@ mod aliases;
 mod built_in;
 mod course_file;
 mod defaults;
+mod drill_outline;
 mod drills;
 mod earlier;
 mod edits;
@@ -16,6 +17,7 @@ mod instructions;
 mod lab_folder;
 mod manifests;
 mod names;
+mod outline;
 mod pages;
 mod parts;
 mod policy;
@@ -41,6 +43,7 @@ use serde_json::Value;
 use crate::course::{Course, LabEntry};
 use crate::lab::Lab;
 use crate::source::{Files, join};
+use crate::translations::languages_of;
 use crate::variants;
 use filling::with_variants;
 use reader::{FileKind, LoadedFile};
@@ -48,14 +51,17 @@ use submissions::CourseSubmissions;
 
 pub use built_in::{BuiltInCourse, Lock, renamed_copy, with_built_in};
 pub use course_file::{EditedCourse, add_lab_to_course};
+pub use drill_outline::load_drill_outline;
 pub use drills::{drill_files, load_drills};
 pub use images::load_images;
 pub use lab_folder::LabFolder;
 pub use manifests::{Homework, manifest_files};
+pub use outline::{LabOutline, load_outline};
 pub use pages::{CHAPTERS, LECTURER, Page, load_pages};
 pub use parts::{LabLock, MergedDefinition, merged_definition};
 pub use policy::PolicyFile;
 pub use programs::decode_source;
+pub(crate) use reader::read_fields;
 pub use scalars::{check_pointers, parse_answer, parse_lab, step_lists};
 pub use submissions::{UNTRUSTED_FILE, is_of_solutions, load_student_submission};
 
@@ -67,20 +73,6 @@ pub struct LoadedCourse {
     pub labs: BTreeMap<String, LabFolder>,
     /// Pages of the sessions that have any, by the session's id.
     pub sessions: BTreeMap<String, SessionPages>,
-}
-
-/// A lab as a list shows it. Its pages and its lock file have not been read, so it cannot be run.
-#[derive(Debug, Clone)]
-pub struct LabOutline {
-    /// Path of the lab's folder in course.yaml.
-    pub path: String,
-    pub lab: Lab,
-}
-
-impl LabOutline {
-    pub fn name(&self) -> &str {
-        &self.lab.metadata.name
-    }
 }
 
 /// Pages in the folder that has the id of a session as its name.
@@ -95,16 +87,36 @@ pub struct SessionPages {
 impl LoadedCourse {
     /// Languages of the labs. Some labs may lack one of them. Built-in labs count only if there are no others.
     pub fn languages(&self) -> Vec<Language> {
-        let has_own = self.labs.values().any(|lab| !lab.is_referred());
-        let labs = self.labs.values().filter(|lab| !has_own || !lab.is_referred());
-        let languages: BTreeSet<Language> = labs.flat_map(|lab| lab.readme.keys()).copied().collect();
-        languages.into_iter().collect()
+        languages_of_labs(self.labs.values(), LabFolder::is_referred, |lab| {
+            lab.readme.keys().copied().collect()
+        })
     }
 
     /// Returns the number of each lab, by its path.
     pub fn numbers(&self) -> BTreeMap<String, String> {
         self.course.numbers(|path| self.labs.get(path)?.lab.metadata.number.clone())
     }
+}
+
+/// Returns [`LoadedCourse::languages`] from the names of the pages, without loading the labs.
+pub fn load_languages(files: &dyn Files) -> Result<Vec<Language>, Vec<Diagnostic>> {
+    let course = load_course_file(files)?;
+    Ok(languages_of_labs(
+        course.entries(),
+        |entry| files.is_built_in(&entry.lab),
+        |entry| languages_of(files, &entry.lab, "README"),
+    ))
+}
+
+fn languages_of_labs<'a, L: 'a>(
+    labs: impl Iterator<Item = &'a L>,
+    is_built_in: impl Fn(&L) -> bool,
+    of_lab: impl Fn(&L) -> Vec<Language>,
+) -> Vec<Language> {
+    let (built_in, own): (Vec<&L>, Vec<&L>) = labs.partition(|lab| is_built_in(lab));
+    let counted = if own.is_empty() { built_in } else { own };
+    let languages: BTreeSet<Language> = counted.into_iter().flat_map(of_lab).collect();
+    languages.into_iter().collect()
 }
 
 /// Loads `course.yaml` and all its labs.
@@ -121,21 +133,6 @@ pub fn load_course(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
         sessions.insert(id.clone(), pages);
     }
     if problems.is_empty() { Ok(LoadedCourse { course, labs, sessions }) } else { Err(problems) }
-}
-
-/// Loads a course quickly, for a list of its labs.
-pub fn load_outline(files: &dyn Files) -> Result<(Course, Vec<LabOutline>), Vec<Diagnostic>> {
-    let outline = |folder: &str| {
-        let lab = if drills::is_drill(files, folder) {
-            load_lab(files, folder)?.lab
-        } else {
-            read_first_sample(files, folder, |_| {})?.typed
-        };
-        Ok(LabOutline { path: folder.to_owned(), lab })
-    };
-    let mut problems = Vec::new();
-    let loaded = load_labs_with(files, outline, &mut problems)?;
-    if problems.is_empty() { Ok(loaded) } else { Err(problems) }
 }
 
 /// Reads `course.yaml`, and loads each of its labs.
@@ -182,10 +179,12 @@ pub fn load_lab_names(files: &dyn Files) -> Result<Vec<String>, Vec<Diagnostic>>
     let course = load_course_file(files)?;
     let names = course.entries().map(LabEntry::name);
     // Nothing has validated the names yet, and they end up in scripts.
-    Ok(names
-        .filter(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-'))
-        .map(str::to_owned)
-        .collect())
+    Ok(names.filter(|name| is_plain_name(name)).map(str::to_owned).collect())
+}
+
+/// Whether a name means nothing special in a path or to a shell.
+fn is_plain_name(name: &str) -> bool {
+    !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-')
 }
 
 /// Loads the course's lab, drill or question `name`, without the other labs. Returns `None` if the course has no such lab.

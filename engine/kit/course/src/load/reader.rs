@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::{Document, Part, add_quote_help, with_plain_spaces};
+use labkit_notation::document::{Document, Fields, Part, add_quote_help, with_plain_spaces};
 use labkit_notation::schema::SchemaValidator;
 use labkit_notation::template::{self, Pass};
 use serde::de::DeserializeOwned;
@@ -84,6 +84,12 @@ pub(super) fn read_with<T: DeserializeOwned>(
         loaded = read_text(path, &plain, schema, &mut prepare);
     }
     loaded.map_err(|problems| problems.into_iter().map(add_quote_help).collect())
+}
+
+/// Reads some fields of a file as they are written, without validating it. To learn why that fails, use [`read`].
+pub(crate) fn read_fields<T: DeserializeOwned>(files: &dyn Files, path: &str, fields: Fields) -> Option<T> {
+    let text = Document::text(path, &files.read(path).ok()?).ok()?;
+    serde_json::from_value(Document::parse_fields(&text, fields)?).ok()
 }
 
 /// Whether a file is known to be valid, so that its schema can be skipped.

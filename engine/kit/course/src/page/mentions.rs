@@ -35,7 +35,7 @@ pub(crate) enum Renamed {
     Title(String),
 }
 
-pub(super) fn is_number(word: &str) -> bool {
+pub(crate) fn is_number(word: &str) -> bool {
     word.split('.').all(|part| part.parse::<u32>().is_ok())
 }
 

@@ -33,7 +33,7 @@ pub use inline::without_markup;
 pub use lab_text::LabText;
 pub use links::{Link, within};
 pub use mentions::{Mention, mentions, without_mentions};
-pub(crate) use mentions::{Renamed, renumber};
+pub(crate) use mentions::{Renamed, is_number, renumber};
 pub use quiz::{PlacedQuiz, Quiz, QuizId, QuizOption};
 
 #[derive(Debug)]

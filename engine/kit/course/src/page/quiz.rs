@@ -68,6 +68,35 @@ impl<'a> Page<'a> {
         }
         quizzes
     }
+
+    /// Like [`Page::quizzes`], without parsing the text after the last one.
+    pub(crate) fn parse_quizzes(text: &'a str) -> Vec<PlacedQuiz<'a>> {
+        let mut braces = text.rmatch_indices('{').map(|(at, _)| at + 1);
+        let Some(last) = braces.find(|at| text[*at..].trim_start().starts_with("quiz")) else {
+            return Vec::new();
+        };
+        let beginning = Page::parse(&text[..last + length_with_quotation(&text[last..])]);
+        // A line with `>` can also be part of a code block, and then the quiz goes on.
+        if beginning.blocks.last().is_some_and(|block| block.kind == Kind::Quote) {
+            beginning.quizzes()
+        } else {
+            Page::parse(text).quizzes()
+        }
+    }
+}
+
+/// Returns the number of bytes before the first blank line that follows a line with `>`.
+fn length_with_quotation(text: &str) -> usize {
+    let mut length = 0;
+    let mut has_quotation = false;
+    for line in text.split_inclusive('\n') {
+        if has_quotation && line.trim().is_empty() {
+            break;
+        }
+        has_quotation |= line.trim_start().starts_with('>');
+        length += line.len();
+    }
+    length
 }
 
 impl QuizId {
@@ -126,5 +155,27 @@ impl Quiz {
             return Err(text!("the quiz has no right option; mark one with `- [x]`"));
         }
         Ok(Quiz { question: question.trim().to_owned(), options, outcome: outcome.trim_end().to_owned() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(page: &str, count: usize) {
+        let quizzes = Page::parse_quizzes(page);
+        assert_eq!(quizzes.len(), count);
+        assert_eq!(format!("{quizzes:?}"), format!("{:?}", Page::parse(page).quizzes()));
+    }
+
+    #[test]
+    fn the_beginning_of_a_page_has_the_same_quizzes_as_all_of_it() {
+        let quiz = "{{quiz}}\n\nWhich?\n\n- [x] this\n\n> This,\nof course.\n\n";
+        check("# No quiz\n\n> Quoted.\n", 0);
+        check(&["{{task a}}\n\n", quiz, "{{task b}}\n\n", quiz, "> More.\n"].concat(), 2);
+        check(&quiz.replace("{{quiz}}", "{{ quiz }}"), 1);
+        check(&quiz.replace("Which?", "```\n> prompt\n\nreply\n```"), 1);
+        check(&[quiz, "Write `{{quiz}}` for one.\n"].concat(), 1);
     }
 }

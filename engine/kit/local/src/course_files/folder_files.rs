@@ -64,10 +64,11 @@ fn read_regular(root: &Path, path: &Path) -> io::Result<Vec<u8>> {
         return refused(ErrorKind::PermissionDenied, text!("the link points outside its folder"));
     }
     // Checked before opening, because opening a pipe blocks until it has a writer.
-    if !whole.metadata()?.is_file() {
+    let metadata = whole.metadata()?;
+    if !metadata.is_file() {
         return refused(ErrorKind::InvalidInput, text!("not a regular file"));
     }
-    let mut bytes = Vec::new();
+    let mut bytes = Vec::with_capacity(metadata.len().min(FILE_MAX) as usize + 1);
     File::open(&whole)?.take(FILE_MAX + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > FILE_MAX {
         return refused(ErrorKind::FileTooLarge, text!("larger than 8 MiB, the limit per file"));

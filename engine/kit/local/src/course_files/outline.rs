@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::drills::Drills;
 use labkit_course::{
-    BUILT_IN_PREFIX, Course, CourseSession, LabEntry, LabFolder, LabOutline, LoadedCourse, drill_files,
-    load_course, load_course_file, load_drills, load_lab, load_lab_names, load_outline,
+    BUILT_IN_PREFIX, Course, CourseSession, LabEntry, LabFolder, LabOutline, LabSummary, LoadedCourse,
+    drill_files, load_course, load_course_file, load_drills, load_lab, load_lab_names, load_outline,
 };
 use labkit_notation::document::did_you_mean;
 use labkit_screen::{Failure, Screen};
@@ -44,8 +44,10 @@ pub struct Session {
 
 impl OpenCourse {
     fn new(loaded: LoadedCourse, folder: Option<PathBuf>) -> OpenCourse {
-        let outline =
-            |(path, lab): (&String, &LabFolder)| LabOutline { path: path.clone(), lab: lab.lab.clone() };
+        let outline = |(path, lab): (&String, &LabFolder)| LabOutline {
+            path: path.clone(),
+            lab: LabSummary::from(&lab.lab),
+        };
         let labs: Vec<_> = loaded.labs.iter().map(outline).collect();
         OpenCourse { outline: Outline::new(loaded.course.clone(), &labs, folder), loaded }
     }

@@ -3,7 +3,7 @@
 use chrono::{Local, TimeZone};
 use labkit_course::drills::Drills;
 use labkit_course::syllabus::Syllabus;
-use labkit_course::{Files, load_drills};
+use labkit_course::{Files, load_drill_outline};
 use labkit_live::BestScores;
 use labkit_practice::record::{Event, Fact, Record};
 use labkit_practice::today::{Calendar, Today};
@@ -20,7 +20,7 @@ pub struct Study {
     pub course: Outline,
     pub(crate) files: Box<dyn Files>,
     pub(crate) syllabus: Syllabus,
-    /// Also `None` if they have errors, which `labkit drill` reports.
+    /// Only their outline. Also `None` if that has errors, which `labkit drill` reports.
     pub(crate) drills: Option<Drills>,
     pub(crate) record: Record,
     /// Says that the record or the list of classes is damaged, or that the record cannot be stored.
@@ -32,10 +32,10 @@ impl Study {
         let key = course.key();
         let files = course_files(course.folder());
         let find_lab =
-            |folder: &str| course.labs().find(|(_, lab)| lab.path == folder).map(|(_, lab)| &lab.lab);
+            |folder: &str| course.labs().find(|(_, lab)| lab.path == folder).map(|(_, lab)| lab.lab.clone());
         let syllabus = Syllabus::of(files.as_ref(), &course.course, find_lab);
         // Broken drills must not block the review. `labkit drill` reports their errors.
-        let drills = load_drills(files.as_ref()).ok().flatten();
+        let drills = load_drill_outline(files.as_ref()).ok().flatten();
         let (student, class_warning) = match student_of(&key, None) {
             Ok(student) => (student, None),
             Err(failure) => (student_outside_class(&key, None), Some(failure.message)),

@@ -5,7 +5,7 @@ use labkit_course::MemoryFiles;
 use labkit_course::drills::Drills;
 use labkit_course::page::QuizId;
 use labkit_course::syllabus::Syllabus;
-use labkit_course::{load_drills, load_outline};
+use labkit_course::{load_drill_outline, load_outline};
 use labkit_live::{BestScore, BestScores};
 
 use super::{Calendar, Counts, Exercise, ReviewState, Today};
@@ -72,9 +72,9 @@ impl Student {
 
     fn load(&mut self, files: &MemoryFiles) {
         let (course, labs) = load_outline(files).unwrap();
-        let find_lab = |folder: &str| Some(&labs.iter().find(|lab| lab.path == folder)?.lab);
+        let find_lab = |folder: &str| Some(labs.iter().find(|lab| lab.path == folder)?.lab.clone());
         self.syllabus = Syllabus::of(files, &course, find_lab);
-        self.drills = load_drills(files).unwrap();
+        self.drills = load_drill_outline(files).unwrap();
     }
 
     fn today(&self) -> Today<'_> {

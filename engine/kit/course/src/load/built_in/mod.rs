@@ -4,6 +4,7 @@
 //! - `entries`: resolves and validates the entries of course.yaml.
 //! - `definition`, `pages`: apply an entry to the lab's YAML files and to its pages.
 //! - `lock`: notices changes after an upgrade. `copy`: turns a lab into one with another name.
+//! - `for_lists`: leaves out the adaptations that no list shows.
 //!
 //! Invariants: a lab with all its tasks keeps its version, so work on the built-in lab can be graded. Its `lab.yaml`
 //! does not depend on the other entries, so saved work can be continued after the course has been rearranged.
@@ -11,6 +12,7 @@
 mod copy;
 mod definition;
 mod entries;
+mod for_lists;
 mod lock;
 mod pages;
 
@@ -19,7 +21,7 @@ use std::collections::BTreeMap;
 use std::io;
 
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::to_yaml;
+use labkit_notation::document::{Fields, to_yaml};
 use labkit_text::{Language, Text};
 use serde_json::Value;
 
@@ -31,6 +33,7 @@ use crate::drills;
 use crate::page::{Renamed, renumber};
 use crate::source::{Files, MemoryFiles, files_below, join};
 use crate::translations::languages_of;
+use for_lists::FilesForLists;
 
 pub use copy::renamed_copy;
 pub use lock::Lock;
@@ -78,7 +81,7 @@ impl BuiltInCourse {
         let title: Text = match self.session(&format!("session-{number}")) {
             Some(session) => session.title.clone(),
             None => {
-                let lab = definition_in(self.files.as_ref(), self.path(self.name_of(number)?)?);
+                let lab = heading_in(self.files.as_ref(), self.path(self.name_of(number)?)?);
                 serde_json::from_value(lab["title"].clone()).ok()?
             }
         };
@@ -178,7 +181,7 @@ impl CourseFiles {
     /// Returns the number that a built-in lab has in this course.
     fn number(&self, name: &str) -> Option<&String> {
         let stated = |folder: &str| {
-            Some(definition_in(self.own.as_ref(), folder)["metadata"]["number"].as_str()?.to_owned())
+            Some(heading_in(self.own.as_ref(), folder)["metadata"]["number"].as_str()?.to_owned())
         };
         self.numbers.get_or_init(|| self.resolved.course.numbers(stated)).get(&join(BUILT_IN_FOLDER, name))
     }
@@ -223,6 +226,10 @@ impl Files for CourseFiles {
         self.lab_at(path).is_some() || self.chapters.contains_key(path) || self.is_in_drills(path)
     }
 
+    fn for_lists(&self) -> Option<Box<dyn Files + '_>> {
+        Some(Box::new(FilesForLists(self)))
+    }
+
     fn list(&self, folder: &str) -> Vec<String> {
         let mut names = match self.lab_at(folder) {
             Some((lab, inside)) => {
@@ -247,6 +254,12 @@ impl Files for CourseFiles {
 /// Returns the content of a text file, which is empty if the file is missing.
 fn text_of(files: &dyn Files, path: &str) -> String {
     String::from_utf8_lossy(&files.read(path).unwrap_or_default()).into_owned()
+}
+
+/// Returns the metadata and the title in a lab's `lab.yaml`, or null.
+fn heading_in(files: &dyn Files, folder: &str) -> Value {
+    const FIELDS: Fields = Fields::Keys(&[("metadata", Fields::All), ("title", Fields::All)]);
+    reader::read_fields(files, &join(folder, "lab.yaml"), FIELDS).unwrap_or_default()
 }
 
 /// Returns the content of a lab's `lab.yaml`, or null.

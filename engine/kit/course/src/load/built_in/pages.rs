@@ -45,8 +45,8 @@ impl CourseFiles {
         parts.iter().map(|part| part.trim_matches('\n')).collect::<Vec<_>>().join("\n\n") + "\n"
     }
 
-    /// Gives the labs that a page mentions their numbers in this course, or their titles if it lacks them. Replaces the
-    /// figures of runs that it lacks. `lab_name` is the page's lab, and empty for a chapter.
+    /// Renumbers the labs that a page mentions, and replaces the figures of runs that the course lacks. `lab_name` is the
+    /// page's lab, and empty for a chapter.
     pub(super) fn adapt(&self, text: &str, language: Language, lab_name: &str) -> String {
         let source = |block: &Block<'_>| match block.directive() {
             Some(Directive::Figure { lab, options, .. })
@@ -58,7 +58,12 @@ impl CourseFiles {
             _ => block.source.to_string(),
         };
         let text: String = Page::parse(text).blocks.iter().map(source).collect();
-        renumber(&text, |number| match self.built_in.name_of(number).and_then(|name| self.number(name)) {
+        self.renumbered(&text, language)
+    }
+
+    /// Gives the labs that a page mentions their numbers in this course, or their titles if it lacks them.
+    pub(super) fn renumbered(&self, text: &str, language: Language) -> String {
+        renumber(text, |number| match self.built_in.name_of(number).and_then(|name| self.number(name)) {
             Some(here) => Some(Renamed::Number(here.clone())),
             None => self.built_in.quoted_title(number, language).map(Renamed::Title),
         })
