@@ -12,15 +12,17 @@
 //! | a folder that is written again and again, and to which people add files | [`OutputFolder`] |
 //! | such a folder, a few files at a time and from several processes | [`SharedFolder`] |
 //! | a folder that only labkit writes | [`NewFolder`] |
+//! | a result that can be computed again | [`Cache`] |
 //!
 //! # Invariants
 //!
 //! - A reader sees the old content of a file or the new one, also after a crash or on a full disk.
-//! - A function returns only once its change would survive a power failure.
+//! - A function returns only once its change would survive a power failure, except in a cache.
 //! - A copy that was set aside is never replaced or removed.
 
 mod append;
 mod aside;
+mod cache;
 mod editable;
 mod error;
 mod folder;
@@ -30,6 +32,7 @@ mod sync;
 
 pub use append::append_lines;
 pub use aside::{copy_aside, set_aside};
+pub use cache::{Cache, CacheEntry};
 pub use editable::{EditableFile, Replacement};
 pub use error::{Conflict, FolderError};
 pub use folder::{
