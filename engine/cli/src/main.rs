@@ -8,12 +8,13 @@
 //! - [`real_cluster`]: what the commands with `--cluster` share. [`cluster_runs`]: an author's runs on real clusters.
 //! - [`demonstration`]: the state from which `labkit draft` writes a lab.
 //! - [`parallel`]: work on several labs at once. [`terminal`]: language, colours and width of the output.
-//!   [`progress_bar`]: the progress of long tasks. [`random`]: this computer's randomness.
+//!   [`progress_bar`]: the progress of long tasks. [`random`]: this computer's randomness. [`cache`]: earlier results.
 //!
 //! Invariants: `~/.kube/config` is never changed. An error message includes the next step. A lab that has ended leaves
 //! no process and no socket.
 
 mod arguments;
+mod cache;
 mod cluster_runs;
 mod commands;
 mod console;

@@ -89,6 +89,11 @@ pub fn install(language: Language, catalogue: Catalogue) {
     INSTALLED.write().insert(language, catalogue);
 }
 
+/// The catalogues that courses have installed so far.
+pub fn installed() -> BTreeMap<Language, Catalogue> {
+    INSTALLED.read().clone()
+}
+
 /// The index of the plural form for a count, in the catalogue of a language or else in English.
 pub fn plural_form(language: Language, count: u64) -> usize {
     find(language, |catalogue| Some(catalogue.plural_form(count))).unwrap_or(usize::from(count != 1))

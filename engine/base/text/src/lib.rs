@@ -20,7 +20,7 @@ mod plural;
 mod po;
 mod text;
 
-pub use catalogue::{Catalogue, Entry, install, plural_form, supply};
+pub use catalogue::{Catalogue, Entry, install, installed, plural_form, supply};
 #[doc(hidden)]
 pub use labkit_placeholders::values;
 pub use language::Language;

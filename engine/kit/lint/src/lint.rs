@@ -11,7 +11,7 @@ use labkit_course::{LabFolder, Submission, UNTRUSTED_FILE, kubeadm};
 use labkit_replay::{GradeOptions, GradedRun, Grading, Keep, Observation, for_verdicts, grade};
 use labkit_reports::report::{GapReport, Pasted, Report, Verdict};
 use labkit_text::{Text, text};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::effect::kubectl_name;
 use crate::equivalents;
@@ -51,8 +51,8 @@ pub struct LintOptions<'a> {
 pub type SandboxedReplay<'a> = &'a (dyn Fn(&Submission, &GradeOptions) -> Result<Report, Text> + Sync);
 
 /// Result of linting a lab.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
 pub struct LintResult {
     pub lab: String,
     pub seeds: u64,

@@ -1,5 +1,7 @@
-//! `labkit lint`: tests labs. `selection` loads the labs and drills that the arguments name.
+//! `labkit lint`: tests labs. `selection` loads the labs and drills that the arguments name, and `cached` keeps their
+//! results.
 
+mod cached;
 mod selection;
 
 use std::path::{Path, PathBuf};
@@ -8,6 +10,7 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 use labkit_course::{Submission, drills, files_below};
+use labkit_files::{Cache, CacheEntry};
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::printing::{FreeListing, print_results};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
@@ -26,7 +29,7 @@ use crate::arguments::Global;
 use crate::cluster_runs::{ClusterComparison, LabOnClusters};
 use crate::progress_bar::Progress;
 use crate::real_cluster::BuildArguments;
-use crate::{course, parallel, real_cluster};
+use crate::{cache, course, parallel, real_cluster};
 
 #[cfg(feature = "book")]
 pub(super) use selection::pages;
@@ -66,6 +69,20 @@ pub struct LintArguments {
     pub build: BuildArguments,
 }
 
+/// The arguments that decide the result for a lab.
+#[derive(Debug, Clone, Copy)]
+struct Thoroughness {
+    seeds: u64,
+    mutants: bool,
+    probes: bool,
+}
+
+impl LintArguments {
+    fn thoroughness(&self) -> Thoroughness {
+        Thoroughness { seeds: self.seeds, mutants: !self.quick && !self.probes, probes: !self.quick }
+    }
+}
+
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
     if !arguments.cluster.is_empty() {
         return compare_with_clusters(screen, global, arguments);
@@ -78,16 +95,11 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     require_submissions(labs.iter().map(|found| &found.folder), |_| true)?;
     labs.iter().for_each(|lab| name_guessed_encodings(screen, lab));
     let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
-    let lint =
-        |lab: &SelectedLab, executor: Executor<'_>| lint_lab(screen, lab, arguments, executor, &progress);
-    // Many labs keep the cores busy with one lab each. A few labs share them run by run.
-    let mut results: Vec<LintResult> = if labs.len() > 2 * parallel::cores() {
-        parallel::map(labs.iter(), |lab| lint(lab, &in_order))
-    } else {
-        labs.iter().map(|lab| lint(lab, &on_all_cores)).collect()
-    };
+    let cache = cache::open();
+    let mut results = lint_labs(screen, &labs, arguments.thoroughness(), &cache, &progress);
     for selected in &catalogues {
-        results.push(lint_catalogue(selected, arguments.seeds, &progress));
+        results.push(lint_catalogue(selected, arguments.seeds, &cache, &progress));
+        progress.step();
     }
     drop(progress);
     let has_passed = results.iter().all(|result| result.problems.is_empty());
@@ -101,9 +113,38 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     Ok(if has_passed { Exit::Passed } else { Exit::Failed })
 }
 
+/// Returns the result of each lab, and tests those that are not in the cache.
+fn lint_labs(
+    screen: &Screen,
+    labs: &[SelectedLab],
+    thoroughness: Thoroughness,
+    cache: &Cache,
+    progress: &Progress,
+) -> Vec<LintResult> {
+    let entries = parallel::map(labs.iter(), |lab| cache.entry(&("lint", &lab.folder, thoroughness)));
+    let found: Vec<Option<LintResult>> = entries.iter().map(cached::read).collect();
+    let missing: Vec<usize> = (0..labs.len()).filter(|index| found[*index].is_none()).collect();
+    progress.set_position((labs.len() - missing.len()) as u64);
+    let lint = |index: usize, executor: Executor<'_>| {
+        lint_lab(screen, &labs[index], thoroughness, &entries[index], executor, progress)
+    };
+    // Many labs keep the cores busy with one lab each. A few labs share them run by run.
+    let tested: Vec<LintResult> = if missing.len() > 2 * parallel::cores() {
+        parallel::map(missing.into_iter(), |index| lint(index, &in_order))
+    } else {
+        missing.into_iter().map(|index| lint(index, &on_all_cores)).collect()
+    };
+    let mut tested = tested.into_iter();
+    found.into_iter().filter_map(|result| result.or_else(|| tested.next())).collect()
+}
+
 /// Tests the causes of an application's drills. Unless only one is selected, also tests `seeds` random drills.
-fn lint_catalogue(selected: &SelectedDrills, seeds: u64, progress: &Progress) -> LintResult {
+fn lint_catalogue(selected: &SelectedDrills, seeds: u64, cache: &Cache, progress: &Progress) -> LintResult {
     let SelectedDrills { catalogue, cause } = selected;
+    let entry = cache.entry(&("lint of drills", catalogue, cause, seeds));
+    if let Some(result) = cached::read(&entry) {
+        return result;
+    }
     progress.set_message(drills::FOLDER);
     let (causes, drawn) = match cause {
         Some(cause) => (vec![cause.as_str()], 0),
@@ -113,7 +154,7 @@ fn lint_catalogue(selected: &SelectedDrills, seeds: u64, progress: &Progress) ->
         progress.set_detail(text!("{stage}: {done} of {count}", stage = drills::FOLDER));
     });
     let result = lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), &executor);
-    progress.step();
+    cached::write(&entry, &result);
     result
 }
 
@@ -131,11 +172,13 @@ fn check_course_lock(screen: &Screen, global: &Global, arguments: &LintArguments
     Ok(())
 }
 
-/// Grades the lab's own submissions and their variations, and then follows the commands of its page.
+/// Grades the lab's own submissions and their variations, and then follows the commands of its page. Stores the result in
+/// `entry`, unless it depends on a sandbox.
 fn lint_lab(
     screen: &Screen,
     found: &SelectedLab,
-    arguments: &LintArguments,
+    thoroughness: Thoroughness,
+    entry: &CacheEntry,
     executor: Executor<'_>,
     progress: &Progress,
 ) -> LintResult {
@@ -148,14 +191,9 @@ fn lint_lab(
         replayer.report(submission, options).map_err(|failure| failure.message)
     };
     let report = |stage: Text| progress.set_detail(stage.map(|stage| format!("{}: {stage}", lab.name())));
-    let options = LintOptions {
-        seeds: arguments.seeds,
-        mutants: !arguments.quick && !arguments.probes,
-        probes: !arguments.quick,
-        executor,
-        progress: &report,
-        sandbox: Some(&in_sandbox),
-    };
+    let Thoroughness { seeds, mutants, probes } = thoroughness;
+    let options =
+        LintOptions { seeds, mutants, probes, executor, progress: &report, sandbox: Some(&in_sandbox) };
     let mut result = lint_with(lab, options);
     if !lab.is_referred()
         && let Some(pasted) = labkit_sim::run(Pace::Virtual, 1, |world| paste(world, lab))
@@ -166,6 +204,9 @@ fn lint_lab(
             result.warnings.push(warning);
         }
         result.warnings.extend(labkit_sim::run(Pace::Virtual, 1, |world| follow_text(world, lab)));
+    }
+    if replayer.get().is_none() {
+        cached::write(entry, &result);
     }
     progress.step();
     result

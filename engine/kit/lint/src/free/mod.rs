@@ -20,7 +20,7 @@ mod validation;
 mod vocabulary;
 
 use labkit_text::{Text, text};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::actions::may_write;
 use crate::effect::kubectl_name;
@@ -32,7 +32,7 @@ pub use summary::FreeSummary;
 use vocabulary::Vocabulary;
 
 /// Something that a submission can do differently from the solution, and keep all points of the task.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FreeValue {
     pub task: String,
@@ -51,7 +51,7 @@ pub struct FreeValue {
 }
 
 /// The way in which a submission may differ from the solution.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Freedom {
     BeAbsent,
@@ -64,7 +64,7 @@ pub enum Freedom {
 }
 
 /// How telling a free value is, the most telling first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Weight {
     /// The solution has written it.

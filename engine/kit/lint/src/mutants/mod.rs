@@ -13,7 +13,7 @@ use labkit_course::{LabFolder, Submission};
 use labkit_replay::{for_verdicts, grade, steps_by_task};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::actions::{runs_kubectl, writes_to_api};
 use crate::executor::{self, Executor};
@@ -41,7 +41,7 @@ enum Place {
 }
 
 /// A mutant that got full marks.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Survivor {
     /// The mutant's name, as in `equivalent` of the solution: `without-step-3`.

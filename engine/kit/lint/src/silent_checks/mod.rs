@@ -13,7 +13,7 @@ use labkit_notation::objects::ObjectRef;
 use labkit_replay::{Grading, Keep, Observation, for_verdicts, grade, steps_by_task};
 use labkit_steps::{Step, Wait};
 use labkit_text::{Text, text};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::actions::{etcdctl_step, kubectl_step};
@@ -25,7 +25,7 @@ use names::Names;
 const DAMAGE_TIME: LabDuration = LabDuration::seconds(60);
 
 /// A check that may test nothing.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SilentCheck {
     /// `task/check`

@@ -16,7 +16,7 @@ use labkit_reports::report::{CheckReport, Tables, Verdict};
 use labkit_steps::{Step, Wait};
 use labkit_text::Text;
 use parking_lot::Mutex;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::actions::{only_waits, waits_or_answers};
@@ -59,7 +59,7 @@ pub(crate) struct Outcome {
 }
 
 /// A probe that got the wrong points.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
     /// The probe's name, as in `equivalent` of the solution: `pause.deploy`.

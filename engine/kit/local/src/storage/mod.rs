@@ -47,4 +47,4 @@ pub use saved::copies::{Copies, StoreError};
 pub use saved::student::Student;
 pub use saved::summary::Summary;
 pub use saved::{Loaded, SavedWork, attempts_name};
-pub use state::{LAB_VARIABLE, State};
+pub use state::{LAB_VARIABLE, State, cache_folder};

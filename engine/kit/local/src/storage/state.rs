@@ -180,6 +180,17 @@ impl State {
     }
 }
 
+/// Finds or creates `$XDG_CACHE_HOME/labkit/results`, else that folder in `~/.cache`. Returns `None` if others have access to
+/// it, because the results include solutions.
+pub fn cache_folder() -> Option<PathBuf> {
+    let base = path_variable("XDG_CACHE_HOME").or_else(|| Some(home()?.join(".cache")))?;
+    let folder = base.join("labkit/results");
+    create_private_folder(&folder).ok()?;
+    let metadata = fs::metadata(&folder).ok()?;
+    let is_private = metadata.uid() == nix::unistd::geteuid().as_raw() && metadata.mode() & 0o077 == 0;
+    is_private.then_some(folder)
+}
+
 /// Reads a folder from a variable. Relative paths are ignored, as the XDG specification requires.
 fn path_variable(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os(name).map(PathBuf::from);

@@ -22,6 +22,11 @@ pub fn forbid(id: u64) {
     forbidden().insert(id);
 }
 
+/// Whether any source has hung in this process.
+pub fn has_hung() -> bool {
+    !forbidden().is_empty()
+}
+
 /// Sets a function that gets the id of the source whenever JavaScript begins to run.
 pub fn on_enter(hook: fn(u64)) {
     ON_ENTER.get_or_init(|| hook);
