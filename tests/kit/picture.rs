@@ -62,14 +62,14 @@ fn an_election_shows_roles_terms_and_its_time() {
     let crash = picture.frames.iter().find(|frame| frame.kind == FrameKind::Fault).unwrap();
     let old = crash.to.strip_prefix("etcd/").unwrap();
     assert_eq!(
-        (picture.scene[old].role, crash.set[old].as_ref().unwrap().state),
+        (picture.scene[old].role.as_deref(), crash.set[old].as_ref().unwrap().state.as_deref()),
         (Some("leader"), Some("down"))
     );
     let won = picture.frames.iter().find(|frame| frame.text.starts_with("BecomeLeader")).unwrap();
     assert!(won.at_ms >= crash.at_ms + 1_000);
     let term = picture.scene[old].term.unwrap();
-    let roles: Vec<_> =
-        history(&picture, &won.from).iter().filter_map(|part| part.role.zip(part.term)).collect();
+    let parts = history(&picture, &won.from);
+    let roles: Vec<_> = parts.iter().filter_map(|part| part.role.as_deref().zip(part.term)).collect();
     assert!(
         roles.ends_with(&[("preCandidate", term), ("candidate", term + 1), ("leader", term + 1)]),
         "{roles:?}"
@@ -98,7 +98,7 @@ fn a_long_run_has_a_bounded_picture_that_ends_in_the_right_state() {
     let steps = round.repeat(50) + "\n  - stop: etcd1";
     let picture = select(&excerpt(&lab_from_yaml("{etcd: {members: 1}}", " []", TASK, &steps)), "");
     assert!(picture.frames.len() <= 80 && picture.shown < picture.messages, "{}", picture.frames.len());
-    assert_eq!(history(&picture, "etcd1").last().unwrap().state, Some("down"));
+    assert_eq!(history(&picture, "etcd1").last().unwrap().state.as_deref(), Some("down"));
 }
 
 #[test]

@@ -8,6 +8,7 @@ use labkit_cluster::timeline::timeline_of;
 use labkit_cluster::{StateChange, TimelineEntry};
 use labkit_notation::duration::millis;
 use labkit_sim::{Record, RecordId};
+use serde::{Deserialize, Serialize};
 
 use super::label::cut;
 use super::scene::Scene;
@@ -28,7 +29,7 @@ const HIDDEN_MAX: RecordId = 20_000;
 /// A place in a run: a trace record, and the stage after it.
 pub(super) type Position = (RecordId, Stage);
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) enum Stage {
     Message,
     /// The change that the message shows.
@@ -40,7 +41,7 @@ pub(super) enum Stage {
 }
 
 /// The content of a run from which pictures, diagrams and timelines are made.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Excerpt {
     pub(super) messages: Vec<TimelineEntry>,
     /// Number of further messages.
@@ -60,7 +61,7 @@ pub struct Excerpt {
     pub writes: Writes,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct TaskStart {
     pub id: String,
     /// The last record before the setup of the task.

@@ -127,7 +127,7 @@ impl Scene {
         }
         let is_known = |part: &Part| {
             let has_term = replication_term(record).is_some_and(|term| part.term == Some(term));
-            part.role == Some(role) && (has_term || record.payload.is_routine())
+            part.role.as_deref() == Some(role) && (has_term || record.payload.is_routine())
         };
         if self.parts.get(member).is_some_and(is_known) {
             return;
@@ -140,7 +140,7 @@ impl Scene {
         let terms_ahead = u64::from(role == "preCandidate");
         let term = fields().term().map(|term| term.saturating_sub(terms_ahead));
         self.update(member, |part| {
-            part.role = Some(role);
+            part.role = Some(role.into());
             part.term = term;
         });
     }
@@ -157,7 +157,7 @@ impl Scene {
         }
         if record.payload.fields().target().is_some_and(|path| path.contains("/kube-system/leases")) {
             for replica in self.ids(|id| id.starts_with(program)) {
-                self.update(&replica, |part| part.role = (replica == *record.to).then_some("leader"));
+                self.update(&replica, |part| part.role = (replica == *record.to).then(|| "leader".into()));
             }
         }
     }
@@ -219,7 +219,7 @@ impl Scene {
 
     fn set_state(&mut self, component: &str, state: &'static str) {
         self.update(component, |part| {
-            part.state = Some(state);
+            part.state = Some(state.into());
             if state == "down" {
                 part.role = None;
             }
@@ -229,7 +229,8 @@ impl Scene {
         }
         // Members without a quorum send nothing, so the trace does not show that their leader steps down.
         let members = self.ids(is_etcd);
-        let down = members.iter().filter(|member| self.parts[*member].state == Some("down")).count();
+        let down =
+            members.iter().filter(|member| self.parts[*member].state.as_deref() == Some("down")).count();
         if down * 2 >= members.len() {
             for member in &members {
                 self.update(member, |part| part.role = None);

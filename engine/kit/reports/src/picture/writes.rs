@@ -7,20 +7,23 @@ use labkit_cluster::client::HttpRequest;
 use labkit_notation::document::list_of;
 use labkit_sim::Record;
 use labkit_text::{Text, text};
+use serde::{Deserialize, Serialize};
 
 use super::selection::is_named;
 use crate::message_fields::MessageFields;
 use crate::request_info::RequestInfo;
 use crate::request_stages::{RequestStages, request_stages};
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Writes {
-    resources: BTreeMap<Writer, BTreeSet<String>>,
+    /// Sorted by the writer.
+    resources: Vec<(Writer, BTreeSet<String>)>,
+    /// Only those that wrote a key.
     requests: Vec<RequestReport>,
 }
 
 /// A component that sends writes to another one.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Writer {
     pub from: String,
     /// The controller within the component, such as `deployment-controller`.
@@ -29,8 +32,9 @@ pub struct Writer {
 }
 
 impl Writes {
-    pub fn of(trace: &[Record], requests: Vec<RequestReport>) -> Writes {
-        let mut writes = Writes { requests, ..Writes::default() };
+    pub fn of(trace: &[Record], mut requests: Vec<RequestReport>) -> Writes {
+        requests.retain(|report| !report.writes.is_empty());
+        let mut resources: BTreeMap<Writer, BTreeSet<String>> = BTreeMap::new();
         for record in trace {
             let Some(resource) = written_resource(record) else { continue };
             // Nearly all components write these.
@@ -38,18 +42,18 @@ impl Writes {
                 let agent = record.payload_as::<HttpRequest>().map(|request| request.user_agent.to_string());
                 let controller = agent.filter(|agent| agent.ends_with("-controller"));
                 let writer = Writer { from: record.from.to_string(), controller, to: record.to.to_string() };
-                writes.resources.entry(writer).or_default().insert(resource);
+                resources.entry(writer).or_default().insert(resource);
             }
         }
-        writes
+        Writes { resources: resources.into_iter().collect(), requests }
     }
 
     /// Returns the resources that a component wrote. For an API server, these are folders in etcd.
     pub fn by(&self, component: &str) -> Result<Vec<(&Writer, &BTreeSet<String>)>, Text> {
-        let writers: Vec<_> =
-            self.resources.iter().filter(|(writer, _)| is_named(&writer.from, component)).collect();
+        let named = self.resources.iter().filter(|(writer, _)| is_named(&writer.from, component));
+        let writers: Vec<_> = named.map(|(writer, resources)| (writer, resources)).collect();
         if writers.is_empty() {
-            let known = self.resources.keys().map(|writer| writer.from.as_str()).collect();
+            let known = self.resources.iter().map(|(writer, _)| writer.from.as_str()).collect();
             return Err(not_found(component, known));
         }
         Ok(writers)
