@@ -55,5 +55,7 @@ export async function grade(lab, submission, file = "submission.yaml") {
 
 /** Builds the playable book of another course. @param {string} course @param {string} out */
 export function buildBook(course, out) {
-  return promisify(execFile)(labkit, ["book", "build", "--course", course, "--engine", ENGINE, "--out", out]);
+  const words = ["book", "build", "--course", course, "--engine", ENGINE, "--out", out];
+  // Without a home folder, labkit has no cache.
+  return promisify(execFile)(labkit, words, { env: { PATH: process.env.PATH } });
 }

@@ -232,7 +232,6 @@ const DIRECT_WRITERS: &[&str] = &[
     "cli/src/commands/class/books.rs",
     "cli/src/console/editor.rs",
     "kit/book/src/disk.rs",
-    "kit/book/src/playable.rs",
     "kit/book/src/site.rs",
     "kit/class/src/folder/scratch.rs",
     "kit/grader/src/commit_time.rs",

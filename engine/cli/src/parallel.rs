@@ -6,7 +6,7 @@ use std::thread;
 use parking_lot::Mutex;
 
 /// Stack of a worker, as large as that of the main thread.
-const STACK_BYTES: usize = 8 << 20;
+pub const STACK_BYTES: usize = 8 << 20;
 
 /// Returns the number of cores that this process may use.
 pub fn cores() -> usize {

@@ -100,7 +100,7 @@ fn an_interrupt_leaves_no_partial_book() {
         assert!(matches!(code, None | Some(0 | 130)), "{code:?}");
         let mut left: Vec<_> =
             std::fs::read_dir(home.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
-        left.retain(|name| name != "notes" && name != ".local");
+        left.retain(|name| name != "notes" && name != ".local" && name != ".cache");
         let is_whole = home.path().join("site/index.html").exists() && left == ["site"];
         assert!(left.is_empty() || is_whole, "{left:?}");
     }

@@ -200,7 +200,7 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
             };
             match &shown.run {
                 Some(run) => figure::render(name, options, run, templates)?,
-                None => not_run(scope),
+                None => not_run(shown, scope),
             }
         }
     })
@@ -272,12 +272,16 @@ fn render_run<D: Serialize>(
 ) -> String {
     match &lab.run {
         Some(run) => scope.templates.render(template, &RunData { lab: &lab.id, run: data(run) }),
-        None => not_run(scope),
+        None => not_run(lab, scope),
     }
 }
 
-fn not_run(scope: Scope<'_>) -> String {
-    let note = text!("The reference solution has not been run for this book.");
+fn not_run(lab: &LabPage, scope: Scope<'_>) -> String {
+    let note = if lab.is_run_pending {
+        text!("The reference solution is still running. To see its results, reload this page in a minute.")
+    } else {
+        text!("The reference solution has not been run for this book.")
+    };
     format!("<p class=\"absent\">{}</p>", html_escape(note.for_language(scope.templates.language)))
 }
 

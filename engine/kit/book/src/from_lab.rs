@@ -18,15 +18,14 @@ use crate::page::{
     TaskPage,
 };
 use crate::templates::Templates;
-use crate::{Audience, Language, ReferenceRun, custom_course, plain};
+use crate::{Audience, Language, ReferenceRun, Runs, custom_course, plain};
 
 /// Input for the book in all languages.
 #[derive(Clone, Copy)]
 pub(crate) struct BookInput<'a> {
     pub audience: Audience<'a>,
     pub is_custom_course: bool,
-    /// Runs of the reference solutions, by lab name.
-    pub runs: &'a BTreeMap<String, ReferenceRun>,
+    pub runs: &'a Runs,
     pub program: crate::Program<'a>,
 }
 
@@ -130,7 +129,8 @@ impl PageBuilder<'_> {
     fn lab(&mut self, entry: &LabEntry, number: &str, lab: &LabFolder) -> LabPage {
         let course = &self.input.audience.course().course;
         let path = &entry.lab;
-        let mut page = lab_page(path, number, lab, self.input.runs.get(lab.name()), self.language);
+        let mut page = lab_page(path, number, lab, self.input.runs.of_lab(lab.name()), self.language);
+        page.is_run_pending = self.input.runs.pending.contains(&page.id);
         let availability = self.input.audience.availability(entry);
         page.is_exam = availability == Some(Availability::Exam);
         page.is_withheld = availability.is_some_and(Availability::is_withheld);
@@ -242,6 +242,7 @@ fn lab_page(
         is_solution_withheld: false,
         tasks: (1..).zip(&lab.tasks).map(|(number, task)| task_page(number, task, language)).collect(),
         run: run.map(|run| run_page(run, language)),
+        is_run_pending: false,
         prose: folder.readme_with_gaps(language).unwrap_or_default(),
         written_in: readme.map_or(language, |(written_in, _)| written_in),
         linked_pages: Vec::new(),
@@ -299,8 +300,9 @@ fn task_page(number: usize, task: &Task, language: Language) -> TaskPage {
     }
 }
 
-pub(crate) fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language: Language) -> RunPage {
-    let rows = report.checks().map(|(task, check)| ResultRow {
+pub(crate) fn run_page(run: &ReferenceRun, language: Language) -> RunPage {
+    let ReferenceRun { report, excerpt, comparisons } = run;
+    let rows = report.checks().zip(comparisons).map(|((task, check), comparison)| ResultRow {
         task: task.to_owned(),
         id: check.id.clone(),
         title: check.title.in_language(language),
@@ -308,8 +310,8 @@ pub(crate) fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language
         points_max: check.points_max.into(),
         verdict: check.verdict,
         label: check.verdict.word(language),
-        expected: check.finding.wanted_answer().map(|wanted| wanted.in_language(language)),
-        actual: check.summary().in_language(language),
+        expected: comparison.expected.as_ref().map(|wanted| wanted.in_language(language)),
+        actual: comparison.actual.in_language(language),
         error: check.error_text().map(|error| error.in_language(language)),
     });
     RunPage {

@@ -2,6 +2,7 @@
 //! runs.
 //!
 //! - `audience`: the readers of a book, and the course that they get.
+//! - `runs`: the runs of the reference solutions.
 //! - `page`: types for the templates, in one language. `from_lab` creates them from the lab engine's types.
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
 //! - `figure`: the player or the diagram of a run. `diagram` draws diagrams as SVG, and `timeline` lists the messages.
@@ -12,6 +13,7 @@
 //! - `links`: copies the files that pages link to.
 //! - `chapters`: completes the book in one language. `custom_course` adapts it to a course other than labkit's own.
 //! - `site`: writes the books of all languages, and `assets` the scripts that they share. `disk` handles the files.
+//! - `page_cache`: keeps the rendered files for the next build.
 //! - `redirects`: keeps the addresses of released books working.
 //! - `playable`: adds the engine, with which labs run in a browser.
 //! - `preprocess`: the preprocessor for plain mdBook.
@@ -37,10 +39,12 @@ mod kubectl;
 mod lab_numbers;
 mod links;
 mod page;
+mod page_cache;
 mod plain;
 mod playable;
 mod preprocess;
 mod redirects;
+mod runs;
 #[cfg(test)]
 mod sample;
 mod schema;
@@ -52,10 +56,9 @@ mod timeline;
 #[cfg(test)]
 use labkit_test_translations as _;
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Arc;
 
+use labkit_files::Cache;
 use labkit_reports::picture::Excerpt;
 use labkit_reports::report::Report;
 use labkit_text::Language;
@@ -68,6 +71,7 @@ pub use audience::{Audience, WholeCourse};
 pub use error::BookError;
 pub use playable::Engine;
 pub use preprocess::{root, supports};
+pub use runs::{ReferenceRun, Runs};
 pub use site::FILE_LIST;
 
 /// Options for building a book.
@@ -82,26 +86,20 @@ pub struct BuildOptions<'a> {
     pub is_custom_course: bool,
     /// Without an engine, labs run only with `labkit book serve`.
     pub engine: Option<Engine>,
-    /// Runs of the reference solutions, by lab name. The page of a lab without a run says so.
-    pub runs: BTreeMap<String, ReferenceRun>,
+    pub runs: &'a Runs,
     pub program: Program<'a>,
+    /// Keeps the rendered pages.
+    pub cache: &'a Cache,
 }
 
 /// Returns labkit's commands with their help in a language.
 pub type Program<'a> = &'a dyn Fn(Language) -> clap::Command;
 
-/// The run of a lab's reference solution.
-#[derive(Debug, Clone)]
-pub struct ReferenceRun {
-    pub report: Report,
-    pub excerpt: Arc<Excerpt>,
-}
-
 /// Builds the book in all languages of the course. In `out`, it changes only files that labkit wrote.
 /// Returns the start page, which links to all languages.
 pub fn build(options: BuildOptions<'_>) -> Result<PathBuf, BookError> {
-    let BuildOptions { audience, is_custom_course, program, .. } = options;
-    let input = BookInput { audience, is_custom_course, runs: &options.runs, program };
+    let BuildOptions { audience, is_custom_course, runs, program, .. } = options;
+    let input = BookInput { audience, is_custom_course, runs, program };
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
     let languages = audience.languages();
     let contents = |language: &Language| {
@@ -115,6 +113,7 @@ pub fn build(options: BuildOptions<'_>) -> Result<PathBuf, BookError> {
         &options.out,
         languages.iter().map(contents).collect(),
         options.engine.as_ref(),
+        options.cache,
     )
 }
 
@@ -155,7 +154,7 @@ pub fn page_of_run(report: &Report, language: Language) -> String {
 pub fn preprocess(
     input: &str,
     audience: Audience<'_>,
-    runs: &BTreeMap<String, ReferenceRun>,
+    runs: &Runs,
     program: Program<'_>,
 ) -> Result<String, BookError> {
     let book_input = BookInput { audience, is_custom_course: false, runs, program };

@@ -62,6 +62,8 @@ pub struct LabPage {
     pub is_solution_withheld: bool,
     pub tasks: Vec<TaskPage>,
     pub run: Option<RunPage>,
+    /// Whether a later version of the book will have the run.
+    pub is_run_pending: bool,
     /// README text, before directives are expanded.
     #[serde(skip)]
     pub prose: String,

@@ -2,13 +2,14 @@
 //! `book/theme/engine/edition.js` describes the list of these files.
 
 use std::collections::BTreeMap;
-use std::fs;
+use std::io::ErrorKind;
 use std::path::Path;
 
+use labkit_files::Files;
 use labkit_sim::seed::fnv1a;
 use serde::Serialize;
 
-use crate::disk::{cannot_write, list_files, read_file, write_file};
+use crate::disk::cannot_write;
 use crate::error::BookError;
 
 /// Larger files are stored for offline visits only if a page has loaded them.
@@ -46,37 +47,35 @@ struct Module {
 }
 
 /// Completes a site that already has its scripts.
-pub(crate) fn write(site: &Path, engine: Option<&Engine>) -> Result<(), BookError> {
+pub(crate) fn add(site: &mut Files, engine: Option<&Engine>) -> Result<(), BookError> {
     let mut edition = match engine {
-        Some(engine) => write_engine(site, engine)?,
+        Some(engine) => add_engine(site, engine)?,
         None => Edition::default(),
     };
     edition.release = env!("CARGO_PKG_VERSION");
-    write_file(&site.join(EDITION_FILE), &serde_json::to_vec(&edition).expect("an edition is plain data"))
+    site.insert(EDITION_FILE.into(), serde_json::to_vec(&edition).expect("an edition is plain data"));
+    Ok(())
 }
 
-/// Writes the module and the labs under names that contain their hashes, and puts the service worker in its place.
-fn write_engine(site: &Path, engine: &Engine) -> Result<Edition, BookError> {
-    let write_with_hash = |stem: &str, extension: &str, bytes: &[u8]| {
-        let path = format!("assets/engine/{stem}-{:016x}.{extension}", fnv1a(bytes));
-        write_file(&site.join(&path), bytes).map(|()| path)
-    };
+/// Adds the module and the labs, and puts the service worker in its place.
+fn add_engine(site: &mut Files, engine: &Engine) -> Result<Edition, BookError> {
     let mut labs = BTreeMap::new();
     for (name, files) in &engine.labs {
-        labs.insert(name.clone(), write_with_hash(&format!("labs/{name}"), "json", files.as_bytes())?);
+        labs.insert(name.clone(), add_with_hash(site, &format!("labs/{name}"), "json", files.as_bytes()));
     }
     // A service worker serves only the folder that it is in.
-    let service_worker = site.join("assets/engine/service-worker.js");
-    fs::rename(&service_worker, site.join("service-worker.js")).map_err(cannot_write(&service_worker))?;
+    let in_theme = Path::new("assets/engine/service-worker.js");
+    let service_worker =
+        site.remove(in_theme).ok_or_else(|| cannot_write(in_theme)(ErrorKind::NotFound.into()))?;
+    site.insert("service-worker.js".into(), service_worker);
     let mut assets = BTreeMap::new();
-    for path in list_files(&site.join("assets"))?.iter().map(|path| Path::new("assets").join(path)) {
-        let bytes = read_file(&site.join(&path))?;
-        if bytes.len() <= OFFLINE_BYTES_MAX {
-            assets.insert(path.display().to_string(), fnv1a(&bytes));
+    for (path, bytes) in site.iter() {
+        if path.starts_with("assets") && bytes.len() <= OFFLINE_BYTES_MAX {
+            assets.insert(path.display().to_string(), fnv1a(bytes));
         }
     }
     // Some servers would treat a `.gz` file as an encoding of another file.
-    let module = write_with_hash("module", "bin", &engine.module)?;
+    let module = add_with_hash(site, "module", "bin", &engine.module);
     Ok(Edition {
         id: format!("{:016x}", fnv1a(format!("{module} {assets:?}").as_bytes())),
         module: Some(Module { path: module, bytes: engine.module.len() }),
@@ -84,4 +83,11 @@ fn write_engine(site: &Path, engine: &Engine) -> Result<Edition, BookError> {
         assets: assets.into_keys().chain([EDITION_FILE.to_owned()]).collect(),
         ..Edition::default()
     })
+}
+
+/// Adds a file under a name that contains its hash, and returns its path.
+fn add_with_hash(site: &mut Files, stem: &str, extension: &str, bytes: &[u8]) -> String {
+    let path = format!("assets/engine/{stem}-{:016x}.{extension}", fnv1a(bytes));
+    site.insert(path.clone().into(), bytes.to_vec());
+    path
 }

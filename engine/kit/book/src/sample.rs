@@ -125,6 +125,7 @@ fn lab(language: Language) -> LabPage {
             hints: vec![HintPage { number: 1, text: say("Look at the *term*.", "*TERM*을 보세요.") }],
         }],
         run: Some(run_page(&run(&lost, &leader), language)),
+        is_run_pending: false,
         prose: prose.to_owned(),
         written_in: language,
         linked_pages: Vec::new(),
@@ -149,11 +150,9 @@ fn run(passed: &str, failed: &str) -> ReferenceRun {
         serde_json::from_value(json!([{"id": "survive", "checks": checks}])).unwrap();
     tasks[0].checks[0].observed = Text::plain("0 lost of 120");
     let messages = messages();
-    let excerpt = Excerpt::of_report(&messages).into();
-    ReferenceRun {
-        report: Report { points: 6, points_max: 10, seed: 1, virtual_ms: 12_340, tasks, ..messages },
-        excerpt,
-    }
+    let excerpt = Excerpt::of_report(&messages);
+    let report = Report { points: 6, points_max: 10, seed: 1, virtual_ms: 12_340, tasks, ..messages };
+    ReferenceRun::new(report, excerpt)
 }
 
 /// Returns the sample messages: client writes to a cluster with three members, before and after its leader is killed.

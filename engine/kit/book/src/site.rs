@@ -4,12 +4,15 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, LazyLock};
 
-use labkit_files::{OutputFolder, read_files};
+use labkit_files::{Cache, Files, OutputFolder, read_files};
 use mdbook_driver::MDBook;
 use mdbook_driver::config::Config;
 use mdbook_preprocessor::book::Book;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
+use regex::Regex;
 use serde::Serialize;
 use serde_json::json;
 
@@ -19,10 +22,13 @@ use crate::disk::{cannot_write, list_files, read_file, remove, write_file};
 use crate::error::BookError;
 use crate::playable::{self, Engine};
 use crate::templates::Templates;
-use crate::{assets, custom_course, redirects, search};
+use crate::{assets, custom_course, page_cache, redirects, search};
 
 /// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
 const PREPROCESSOR: &str = "labkit";
+
+static MDBOOK_DIRECTIVE: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"\{\{\s*#").expect("the pattern is valid"));
 
 /// The list of the files that labkit wrote into the folder of a book.
 pub const FILE_LIST: &str = ".labkit-book.sha256";
@@ -31,39 +37,65 @@ pub const FILE_LIST: &str = ".labkit-book.sha256";
 pub(crate) fn build(
     root: &Path,
     out: &Path,
-    languages: Vec<Contents>,
+    mut languages: Vec<Contents>,
     engine: Option<&Engine>,
+    cache: &Cache,
 ) -> Result<PathBuf, BookError> {
     let out = std::path::absolute(out).map_err(cannot_write(out))?;
-    // Only its owner can enter it, because the book may have solutions.
-    let temporary =
-        tempfile::Builder::new().prefix("labkit-site-").permissions(Permissions::from_mode(0o700)).tempdir();
-    let temporary = temporary.map_err(cannot_write(&std::env::temp_dir()))?;
-    let fresh = temporary.path();
-    write(root, fresh, languages)?;
-    playable::write(fresh, engine)?;
-    let files = read_files(fresh).map_err(BookError::Output)?;
+    // The files that pages link to are only copied, and may be large, so they stay out of the cache.
+    let mut linked = Files::new();
+    for contents in &mut languages {
+        let folder = PathBuf::from(contents.language.code());
+        let taken = std::mem::take(&mut contents.files).into_iter();
+        linked.extend(taken.map(|(place, bytes)| (folder.join(place), bytes)));
+    }
+    let mut files = render(root, languages, cache)?;
+    // The course's files replace files of labkit's chapters with the same name.
+    files.extend(linked);
+    playable::add(&mut files, engine)?;
     OutputFolder::new(&out, FILE_LIST).write(&files).map_err(BookError::Output)?;
     Ok(out.join("index.html"))
 }
 
+/// Returns the books of all languages and their shared files, from the cache if it has them.
+fn render(root: &Path, contents: Vec<Contents>, cache: &Cache) -> Result<Files, BookError> {
+    let entry = page_cache::entry(cache, root, &contents);
+    if let Some(files) = entry.as_ref().and_then(page_cache::read) {
+        return Ok(files);
+    }
+    // Only its owner can enter it, because the book may have solutions.
+    let temporary =
+        tempfile::Builder::new().prefix("labkit-site-").permissions(Permissions::from_mode(0o700)).tempdir();
+    let temporary = temporary.map_err(cannot_write(&std::env::temp_dir()))?;
+    let includes_files = Arc::new(AtomicBool::new(false));
+    write(root, temporary.path(), contents, &includes_files)?;
+    let files = read_files(temporary.path()).map_err(BookError::Output)?;
+    if let Some(entry) = entry
+        && !includes_files.load(Ordering::Relaxed)
+    {
+        page_cache::write(&entry, &files);
+    }
+    Ok(files)
+}
+
 /// Writes the books of all languages and their shared files into the empty folder `fresh`.
-fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookError> {
+fn write(
+    root: &Path,
+    fresh: &Path,
+    contents: Vec<Contents>,
+    includes_files: &Arc<AtomicBool>,
+) -> Result<(), BookError> {
     let languages: Vec<Language> = contents.iter().map(|contents| contents.language).collect();
     let sources: Vec<Language> = contents.iter().map(|contents| contents.chapters_in).collect();
     let custom_course = contents.first().filter(|contents| contents.is_custom_course());
     let is_custom_course = custom_course.is_some();
     let title = custom_course.map_or("labkit", |contents| &contents.course.title).to_owned();
-    let mut files: Vec<(PathBuf, Vec<u8>)> = Vec::new();
     // It is the same in all languages.
     if let Some(Contents { syllabus, .. }) = contents.first() {
-        files.push((fresh.join("assets/syllabus.json"), json!(syllabus).to_string().into_bytes()));
+        write_file(&fresh.join("assets/syllabus.json"), json!(syllabus).to_string().as_bytes())?;
     }
-    for mut contents in contents {
-        let folder = fresh.join(contents.language.code());
-        let taken = std::mem::take(&mut contents.files).into_iter();
-        files.extend(taken.map(|(place, bytes)| (folder.join(place), bytes)));
-        build_language(root, fresh, contents)?;
+    for contents in contents {
+        build_language(root, fresh, contents, includes_files.clone())?;
     }
     for language in &languages {
         let built = fresh.join(language.code());
@@ -74,10 +106,6 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
                 remove_omitted_chapters(&source, &built)?;
             }
         }
-    }
-    // Written last, because the course's files replace files of labkit's chapters with the same name.
-    for (path, bytes) in files {
-        write_file(&path, &bytes)?;
     }
     assets::write(root, fresh, &languages)?;
     write_start_page(fresh, &title, &languages)
@@ -131,7 +159,12 @@ fn remove_omitted_chapters(source: &Path, built: &Path) -> Result<(), BookError>
 }
 
 /// Runs mdBook for one language.
-fn build_language(root: &Path, fresh: &Path, contents: Contents) -> Result<(), BookError> {
+fn build_language(
+    root: &Path,
+    fresh: &Path,
+    contents: Contents,
+    includes_files: Arc<AtomicBool>,
+) -> Result<(), BookError> {
     let mut config = config(root, fresh, &contents).map_err(BookError::MdBook)?;
     let theme = fresh.join("theme");
     assets::write_frame(
@@ -142,7 +175,7 @@ fn build_language(root: &Path, fresh: &Path, contents: Contents) -> Result<(), B
     config.set("output.html.theme", &theme).map_err(BookError::MdBook)?;
     let mut book = MDBook::load_with_config(root, config).map_err(BookError::MdBook)?;
     // Replaces the preprocessor command from book.toml.
-    book.with_preprocessor(InProcess { contents, site: fresh.to_owned() });
+    book.with_preprocessor(InProcess { contents, site: fresh.to_owned(), includes_files });
     book.build().map_err(|error| match error.downcast::<BookError>() {
         Ok(ours) => ours,
         Err(error) => BookError::MdBook(error),
@@ -173,6 +206,8 @@ fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Conf
 struct InProcess {
     contents: Contents,
     site: PathBuf,
+    /// Set if a chapter has a directive of mdBook, such as `{{#include}}`, which can read any file.
+    includes_files: Arc<AtomicBool>,
 }
 
 impl Preprocessor for InProcess {
@@ -182,6 +217,9 @@ impl Preprocessor for InProcess {
 
     fn run(&self, _: &PreprocessorContext, book: Book) -> anyhow::Result<Book> {
         let book = complete(book, &self.contents)?;
+        if book.chapters().any(|chapter| MDBOOK_DIRECTIVE.is_match(&chapter.content)) {
+            self.includes_files.store(true, Ordering::Relaxed);
+        }
         search::write(&book, self.contents.language, &self.site)?;
         Ok(book)
     }
@@ -198,7 +236,13 @@ mod tests {
     }
 
     fn built(out: &Path) -> Result<PathBuf, BookError> {
-        build(&book(), out, Language::built_in().map(sample::contents_for_home).collect(), None)
+        build(
+            &book(),
+            out,
+            Language::built_in().map(sample::contents_for_home).collect(),
+            None,
+            &Cache::default(),
+        )
     }
 
     fn pages(folder: &Path) -> Vec<PathBuf> {
@@ -311,7 +355,8 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let mut contents = sample::contents_for_home(Language::En);
         contents.course.sessions[0].labs[0].prose = "{{task nope}}".to_owned();
-        let error = build(&book(), &folder.path().join("book"), vec![contents], None).unwrap_err();
+        let error =
+            build(&book(), &folder.path().join("book"), vec![contents], None, &Cache::default()).unwrap_err();
         assert_eq!(
             error.to_string(),
             "labs/session-2/kill-the-leader/README.md:1: kill-the-leader has no task nope; available: survive"

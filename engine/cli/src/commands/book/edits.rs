@@ -17,7 +17,7 @@ use super::access::Token;
 /// The state of the book that is served.
 #[derive(Debug, Default)]
 pub struct ServedBook {
-    /// The number of builds after the first.
+    /// The number of builds after edits.
     pub number: u64,
     /// The names of the labs.
     pub labs: Vec<String>,

@@ -1,11 +1,11 @@
 //! Loads a course for its books, and writes the book of an audience.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
-use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun, WholeCourse};
+use labkit_book::{Audience, BookError, BuildOptions, Runs, WholeCourse};
 use labkit_course::{LabEntry, LabFolder, Page};
+use labkit_files::Cache;
 use labkit_handout::{Solutions, StudentCourse};
 use labkit_lint::lint_languages;
 use labkit_local::course_files::{OpenCourse, require_submissions};
@@ -69,9 +69,17 @@ impl BookInput {
         &'a self,
         screen: &'a Screen,
         module: Option<&'a [u8]>,
-        runs: &'a [ReferenceRun],
+        runs: &'a Runs,
+        cache: &'a Cache,
     ) -> Writer<'a> {
-        Writer { screen, root: &self.source.root, is_custom_course: self.pages.is_some(), module, runs }
+        Writer {
+            screen,
+            root: &self.source.root,
+            is_custom_course: self.pages.is_some(),
+            module,
+            runs,
+            cache,
+        }
     }
 }
 
@@ -81,7 +89,8 @@ pub(super) struct Writer<'a> {
     root: &'a Path,
     is_custom_course: bool,
     module: Option<&'a [u8]>,
-    runs: &'a [ReferenceRun],
+    runs: &'a Runs,
+    cache: &'a Cache,
 }
 
 impl Writer<'_> {
@@ -93,8 +102,9 @@ impl Writer<'_> {
             audience,
             is_custom_course: self.is_custom_course,
             engine: self.module.map(|module| engine::with_labs(self.screen, module.to_vec(), audience)),
-            runs: by_lab(self.runs),
+            runs: self.runs,
             program: &|language| command_line(self.screen, language),
+            cache: self.cache,
         })
     }
 }
@@ -102,8 +112,4 @@ impl Writer<'_> {
 /// Returns labkit's command line in a language, from which the book generates its reference pages.
 pub(super) fn command_line(screen: &Screen, language: Language) -> clap::Command {
     crate::commands::clap_command(&Screen::new(screen.terminal.clone(), language))
-}
-
-pub(super) fn by_lab(runs: &[ReferenceRun]) -> BTreeMap<String, ReferenceRun> {
-    runs.iter().map(|run| (run.report.lab.clone(), run.clone())).collect()
 }

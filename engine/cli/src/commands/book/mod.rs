@@ -25,20 +25,22 @@ use labkit_book::{Audience, BookError};
 use labkit_commands::help::examples;
 use labkit_commands::solutions::{self, SolutionSummary};
 use labkit_course::LabEntry;
+use labkit_files::Access;
 use labkit_handout::Solutions;
 use labkit_local::course_files::report_withheld;
-use labkit_local::storage::files::folder_failure;
+use labkit_local::storage::files::{folder_failure, write_file};
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::text;
 use serde::Serialize;
 
 use crate::arguments::Global;
+use crate::cache;
 use crate::commands::grade::INTERRUPTED;
 use crate::commands::run::exit;
 use crate::progress_bar::Progress;
-use input::{BookInput, by_lab, command_line};
-use runs::{RunCache, grade_solutions};
+use input::{BookInput, command_line};
+use runs::{Patience, grade_solutions};
 
 #[derive(Debug, Subcommand)]
 pub enum BookCommand {
@@ -80,6 +82,9 @@ pub struct BookBuildArguments {
     /// or labkit-lecturer-book.
     #[arg(long, conflicts_with = "without_solutions")]
     pub lecturer: bool,
+    /// For `labkit class serve`: unless few solutions have to be graded, grade none, and list their labs in this file.
+    #[arg(long, value_name = "FILE", hide = true)]
+    pub pending: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]
@@ -128,7 +133,11 @@ fn build_once(screen: &Screen, global: &Global, arguments: &BookBuildArguments) 
     } else {
         Books::Students(Solutions::AsDeclared)
     };
-    let built = build(screen, global, &arguments.book, books, &mut RunCache::new(), &hold_interrupts)?;
+    let patience = if arguments.pending.is_some() { Patience::Few } else { Patience::All };
+    let built = build(screen, global, &arguments.book, books, patience, &hold_interrupts)?;
+    if let Some(list) = &arguments.pending {
+        write_file(list, built.pending.join("\n"), Access::Usual)?;
+    }
     built.show(screen);
     if !screen.json {
         screen.print_prose(if arguments.lecturer {
@@ -148,6 +157,8 @@ struct BuiltBook {
     index: PathBuf,
     has_engine: bool,
     reports: Vec<Report>,
+    /// The names of the labs whose solutions have not been graded.
+    pending: Vec<String>,
     /// The names of all labs, including those without a solution.
     labs: Vec<String>,
     /// The exams and the unreleased labs that a book for students omits.
@@ -173,7 +184,7 @@ fn build(
     global: &Global,
     arguments: &BookArguments,
     books: Books<'_>,
-    cache: &mut RunCache,
+    patience: Patience<'_>,
     hold_interrupts: &dyn Fn() -> Result<Arc<AtomicBool>, Failure>,
 ) -> Result<BuiltBook, Failure> {
     let module = module::find(arguments.engine.as_deref())?;
@@ -191,14 +202,15 @@ fn build(
     }
     let labs = input.labs_of(if let Books::Both(_) = books { whole } else { audience });
     let names = labs.iter().map(|(_, lab)| lab.name().to_owned()).collect();
-    let runs = grade_solutions(screen, labs, cache);
+    let cache = cache::open();
+    let runs = grade_solutions(screen, labs, &cache, patience);
     let default_out = if copy.is_some() { &input.source.out } else { &input.source.lecturer_out };
     let out = arguments.out.as_ref().unwrap_or(default_out);
     let interrupted = hold_interrupts()?;
     earlier::convert(screen, out)?;
     let progress = Progress::spinning(screen);
     progress.set_message(text!("writing the book"));
-    let writer = input.writer(screen, module.as_deref(), &runs);
+    let writer = input.writer(screen, module.as_deref(), &runs, &cache);
     let built = match (books, &copy) {
         (Books::Both(folder), Some(copy)) => std::thread::scope(|scope| {
             let for_students = scope.spawn(|| writer.write(Audience::Students(copy), out));
@@ -215,7 +227,8 @@ fn build(
     Ok(BuiltBook {
         index: built.map_err(failure)?,
         has_engine,
-        reports: runs.into_iter().map(|run| run.report).collect(),
+        reports: runs.finished.into_iter().map(|run| run.report).collect(),
+        pending: runs.pending,
         labs: names,
         withheld: if copy.is_some() { input.withheld() } else { Vec::new() },
         interrupted,
@@ -267,7 +280,14 @@ impl BuiltBook {
             });
             return;
         }
-        solutions::print_table(screen, &self.reports);
+        if self.pending.is_empty() {
+            solutions::print_table(screen, &self.reports);
+        } else {
+            screen.print_prose(text!(
+                "Solutions that are still to be graded: {count}",
+                count = self.pending.len()
+            ));
+        }
         report_withheld(screen, &self.withheld);
         let index = self.index.display();
         screen.print_prose(text!("The book is in {index}"));
@@ -293,8 +313,9 @@ fn preprocess(screen: &Screen, global: &Global, arguments: &BookPreprocessArgume
     book.require_submissions()?;
     let copy = if arguments.lecturer { None } else { Some(book.for_students(Solutions::AsDeclared)?) };
     let audience = copy.as_ref().map_or(Audience::Lecturer(book.whole()), Audience::Students);
-    let runs = grade_solutions(&screen.with_json(true), book.labs_of(audience), &mut RunCache::new());
+    let labs = book.labs_of(audience);
+    let runs = grade_solutions(&screen.with_json(true), labs, &cache::open(), Patience::All);
     let program = |language| command_line(screen, language);
-    screen.print(&labkit_book::preprocess(&input, audience, &by_lab(&runs), &program).map_err(failure)?);
+    screen.print(&labkit_book::preprocess(&input, audience, &runs, &program).map_err(failure)?);
     Ok(Exit::Passed)
 }

@@ -1,4 +1,5 @@
-//! `labkit book serve`: serves the book on a local port, and keeps it up to date.
+//! `labkit book serve`: serves the book on a local port, and keeps it up to date. If many solutions have to be graded, the
+//! first version of the book lacks their runs.
 
 use std::fs::Permissions;
 use std::io;
@@ -8,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use labkit_commands::solutions;
 use labkit_handout::Solutions;
 use labkit_local::course_files::Stamp;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_create, cannot_read};
@@ -17,12 +19,12 @@ use warp::Filter;
 
 use super::edits::{self, ServedBook, SharedBook};
 use super::{
-    BookArguments, BookServeArguments, Books, RunCache, access, build, hold_interrupts, lecturer, live,
+    BookArguments, BookServeArguments, Books, Patience, access, build, hold_interrupts, lecturer, live,
     relay, socket,
 };
 use crate::arguments::Global;
 use crate::control::block_on;
-use crate::course;
+use crate::{course, parallel};
 
 pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Outcome {
     // Bind first: a port that is in use should be reported before the book is built.
@@ -31,7 +33,6 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArgumen
     // A page that connects to a lab may change the current directory for a moment.
     let global = &Global { course: course.clone(), ..global.clone() };
     let watched = course.map(|folder| (Stamp::of(&folder), folder));
-    let mut runs = RunCache::new();
     // Keep the lecturer's book in a folder that only this user can read, and that nobody publishes.
     let private = tempfile::Builder::new()
         .prefix("labkit-lecturer-")
@@ -40,7 +41,9 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArgumen
     let private = private.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
     let lecturer_folder = (!arguments.book.without_solutions).then(|| private.path().join("book"));
     let books = lecturer_folder.as_deref().map_or(Books::Students(Solutions::Never), Books::Both);
-    let built = build(screen, global, &arguments.book, books, &mut runs, &hold_interrupts)?;
+    // The JSON output lists the results of all labs.
+    let patience = if screen.json { Patience::All } else { Patience::Few };
+    let built = build(screen, global, &arguments.book, books, patience, &hold_interrupts)?;
     built.show(screen);
     let folder = built.index.parent().unwrap_or(Path::new("."));
     // An absolute path is necessary because `with_socket_path` may change the current directory.
@@ -58,11 +61,21 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArgumen
         book: book.clone(),
         follows_edits: watched.is_some(),
     };
-    std::thread::scope(|scope| {
-        if let Some((stamp, course)) = watched {
-            let build = || build_again(screen, global, &rebuild_arguments, books, &mut runs, &book);
-            scope.spawn(move || edits::follow(course, stamp, || interrupted.load(Ordering::Relaxed), build));
+    let is_complete = built.pending.is_empty();
+    let rebuild = |cause| build_again(screen, global, &rebuild_arguments, books, &book, interrupted, cause);
+    let keep_up_to_date = || {
+        if !is_complete {
+            rebuild(Cause::PendingRuns);
         }
+        if let Some((stamp, course)) = watched {
+            edits::follow(course, stamp, || interrupted.load(Ordering::Relaxed), || rebuild(Cause::Edit));
+        }
+    };
+    std::thread::scope(|scope| {
+        let thread = std::thread::Builder::new().stack_size(parallel::STACK_BYTES);
+        thread
+            .spawn_scoped(scope, keep_up_to_date)
+            .map_err(|error| Failure::failed(text!("cannot serve: {error}")))?;
         let outcome = serve_site(screen, site, interrupted);
         interrupted.store(true, Ordering::Relaxed);
         outcome
@@ -80,19 +93,47 @@ fn bind(port: u16) -> Result<std::net::TcpListener, Failure> {
     Ok(listener)
 }
 
-/// Builds the book after an edit, and reports the result. After an error, the last book stays.
+/// Why a book is built again.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cause {
+    /// Open pages reload.
+    Edit,
+    /// Open pages stay, because their readers may be working on a lab.
+    PendingRuns,
+}
+
+/// Builds the book again, and reports the result. After an error, the last book stays.
 fn build_again(
     screen: &Screen,
     global: &Global,
     arguments: &BookArguments,
     books: Books<'_>,
-    runs: &mut RunCache,
     book: &SharedBook,
+    has_ended: &AtomicBool,
+    cause: Cause,
 ) {
-    let built = build(&screen.with_json(true), global, arguments, books, runs, &|| Ok(Arc::default()));
+    let before_writing = || -> Result<Arc<AtomicBool>, Failure> {
+        if has_ended.load(Ordering::Relaxed) {
+            return Err(Failure::failed(text!("interrupted")));
+        }
+        Ok(Arc::default())
+    };
+    let quiet = screen.with_json(true);
+    let built = build(&quiet, global, arguments, books, Patience::Until(has_ended), &before_writing);
+    if has_ended.load(Ordering::Relaxed) {
+        return;
+    }
     let mut book = book.lock();
     match built {
-        Ok(built) => *book = ServedBook { number: book.number + 1, labs: built.labs, problem: built.invalid },
+        Ok(mut built) => {
+            // The whole table would push the address off the screen.
+            built.reports.retain(|report| !report.passed());
+            if cause == Cause::PendingRuns && !built.reports.is_empty() {
+                solutions::print_table(screen, &built.reports);
+            }
+            let number = book.number + u64::from(cause == Cause::Edit);
+            *book = ServedBook { number, labs: built.labs, problem: built.invalid };
+        }
         Err(failure) => book.problem = Some(failure),
     }
     match &book.problem {
