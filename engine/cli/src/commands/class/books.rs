@@ -1,7 +1,9 @@
 //! Builds what a class serves: the students' book and handout, and the same for each exam.
 //!
-//! A restart reuses them unless the course, labkit or the released labs have changed.
+//! A restart reuses them unless the course, labkit or the released labs have changed. So that the server starts soon, its
+//! first book may lack the runs of the solutions.
 
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -66,6 +68,13 @@ pub fn check_output(output: io::Result<Output>) -> Result<(), Text> {
     }
 }
 
+/// Whether a book has the runs of all solutions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Runs {
+    Complete,
+    Pending,
+}
+
 /// Builds the books of a class by running labkit in child processes, and packs its handouts.
 pub struct Books {
     pub labkit: Labkit,
@@ -75,7 +84,15 @@ pub struct Books {
 
 impl Books {
     /// Builds the books unless they are up to date. The earlier ones are served until the new ones are complete.
-    pub fn build(&self, screen: &Screen, course: &OpenCourse, edition: &str) -> Result<(), Failure> {
+    ///
+    /// `accepted` says whether runs may be left for a later build, and the result whether any were.
+    pub fn build(
+        &self,
+        screen: &Screen,
+        course: &OpenCourse,
+        edition: &str,
+        accepted: Runs,
+    ) -> Result<Runs, Failure> {
         let version =
             |path: &Path| path.metadata().map(|metadata| (metadata.len(), metadata.modified().ok())).ok();
         let inputs = format!(
@@ -85,19 +102,28 @@ impl Books {
         );
         let site = self.folder.site();
         if fs::read_to_string(site.join(INPUTS)).is_ok_and(|earlier| earlier == inputs) {
-            return Ok(());
+            return Ok(Runs::Complete);
         }
         let progress = Progress::spinning(screen);
         progress.set_message(text!("writing the book"));
         let unwritable = |error| cannot_write(&site, &error);
         let new = NewFolder::beside(&site).map_err(unwritable)?;
-        self.write(screen, course, new.path())?;
-        new.write(&[(INPUTS.into(), inputs.into_bytes())].into()).map_err(unwritable)?;
-        new.replace().map_err(unwritable)
+        let runs = self.write(screen, course, new.path(), accepted)?;
+        if runs == Runs::Complete {
+            new.write(&[(INPUTS.into(), inputs.into_bytes())].into()).map_err(unwritable)?;
+        }
+        new.replace().map_err(unwritable)?;
+        Ok(runs)
     }
 
     /// Writes the book and the handout of the course, and those of each exam, into `site`.
-    fn write(&self, screen: &Screen, course: &OpenCourse, site: &Path) -> Result<(), Failure> {
+    fn write(
+        &self,
+        screen: &Screen,
+        course: &OpenCourse,
+        site: &Path,
+        accepted: Runs,
+    ) -> Result<Runs, Failure> {
         let unwritable = |error| cannot_write(site, &error);
         let labkit = &self.labkit;
         let book = site.join("book");
@@ -105,9 +131,21 @@ impl Books {
         fs::create_dir_all(&exams).map_err(unwritable)?;
         let language = screen.language;
         let source = course_files(labkit.course.as_deref());
+        // The build of a server that was killed may still run, and must not write into this book.
+        let scratch = tempfile::tempdir_in(site).map_err(unwritable)?;
+        let new_book = scratch.path().join("book");
+        let pending = scratch.path().join("pending");
+        let mut flags: Vec<&OsStr> = Vec::new();
         // The instructor has not chosen to show the solutions of the built-in course.
-        let flags: &[&str] = if labkit.course.is_none() { &["--student"] } else { &[] };
-        self.build_book(labkit.with_course(), language, &book, flags)?;
+        if labkit.course.is_none() {
+            flags.push(OsStr::new("--student"));
+        }
+        if accepted == Runs::Pending {
+            flags.extend([OsStr::new("--pending"), pending.as_os_str()]);
+        }
+        self.build_book(labkit.with_course(), language, &new_book, &flags)?;
+        fs::rename(&new_book, &book).map_err(unwritable)?;
+        let is_pending = fs::read(&pending).is_ok_and(|labs| !labs.is_empty());
         let practice = StudentCourse::released(source.as_ref(), &course.loaded, real_time::date())?;
         write_zip(&practice, &book.join("class/handout.zip")).map_err(unwritable)?;
         for exam in course.loaded.course.entries().filter(|entry| entry.exam).map(LabEntry::name) {
@@ -118,7 +156,7 @@ impl Books {
             self.build_book(labkit.with(Some(&folder.path().join("labs"))), language, &book, &[])?;
             write_zip(&handout, &book.join("handout.zip")).map_err(unwritable)?;
         }
-        Ok(())
+        Ok(if is_pending { Runs::Pending } else { Runs::Complete })
     }
 
     fn build_book(
@@ -126,7 +164,7 @@ impl Books {
         mut labkit: Command,
         language: Language,
         out: &Path,
-        flags: &[&str],
+        flags: &[&OsStr],
     ) -> Result<(), Failure> {
         labkit.args(["--lang", language.code(), "book", "build", "--out"]).arg(out).args(flags);
         if let Some(engine) = &self.engine {

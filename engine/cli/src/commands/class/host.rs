@@ -15,7 +15,7 @@ use labkit_screen::{Failure, Screen};
 use labkit_text::{Language, Text};
 use parking_lot::Mutex;
 
-use super::books::{self, Books, Labkit};
+use super::books::{self, Books, Labkit, Runs};
 use crate::arguments::Global;
 use crate::course;
 
@@ -31,10 +31,11 @@ struct SeenCourse {
     course: OpenCourse,
     /// The edition when the files were last checked.
     edition: String,
+    runs: Runs,
 }
 
 impl ClassHost {
-    /// Builds the books, and returns the course with them.
+    /// Builds the books, and returns the course with them. The first [`Host::changed_course`] adds the runs that they lack.
     pub fn start(
         screen: &Screen,
         global: &Global,
@@ -44,9 +45,9 @@ impl ClassHost {
     ) -> Result<(ClassHost, Course), Failure> {
         let books = Books { labkit: Labkit::new(global)?, folder, engine };
         let edition = books.edition(&course);
-        books.build(screen, &course, &edition)?;
+        let runs = books.build(screen, &course, &edition, Runs::Pending)?;
         let served = class_course(&course, &edition);
-        let seen = Mutex::new(SeenCourse { course, edition });
+        let seen = Mutex::new(SeenCourse { course, edition, runs });
         Ok((ClassHost { screen: screen.clone(), global: global.clone(), books, seen }, served))
     }
 
@@ -54,7 +55,7 @@ impl ClassHost {
         // The edition covers only the labs that have loaded, so it would not change when a new one is corrected.
         seen.course = course::open(&self.global).inspect_err(|_| seen.edition.clear())?;
         seen.edition = self.books.edition(&seen.course);
-        self.books.build(&self.screen, &seen.course, &seen.edition)?;
+        self.books.build(&self.screen, &seen.course, &seen.edition, Runs::Complete)?;
         Ok(class_course(&seen.course, &seen.edition))
     }
 
@@ -93,19 +94,23 @@ impl Host for ClassHost {
     fn changed_course(&self) -> Option<Result<Course, Text>> {
         let mut seen = self.seen.lock();
         let edition = self.books.edition(&seen.course);
-        if edition == seen.edition {
-            return None;
+        // Try only once, because a build that fails would fail again until the course is edited.
+        let runs = std::mem::replace(&mut seen.runs, Runs::Complete);
+        if edition != seen.edition {
+            seen.edition = edition;
+            return Some(self.reload(&mut seen).map_err(describe));
         }
-        seen.edition = edition;
-        let describe = |failure: Failure| {
-            if failure.diagnostics.is_empty() {
-                failure.message
-            } else {
-                describe_problems(&failure.diagnostics)
-            }
-        };
-        Some(self.reload(&mut seen).map_err(describe))
+        if runs == Runs::Pending
+            && let Err(failure) = self.books.build(&self.screen, &seen.course, &edition, Runs::Complete)
+        {
+            return Some(Err(describe(failure)));
+        }
+        None
     }
+}
+
+fn describe(failure: Failure) -> Text {
+    if failure.diagnostics.is_empty() { failure.message } else { describe_problems(&failure.diagnostics) }
 }
 
 fn class_course(course: &OpenCourse, edition: &str) -> Course {
