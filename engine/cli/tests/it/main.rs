@@ -4,6 +4,8 @@
 mod book;
 #[cfg(feature = "book")]
 mod book_socket;
+#[cfg(feature = "book")]
+mod cache;
 mod certs;
 mod chapters;
 mod class;
