@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_checks::Task;
+use labkit_course::drills::Drills;
 use labkit_course::syllabus::Syllabus;
 use labkit_course::translations::choose;
 use labkit_course::{Availability, Lab, LabEntry, LabFolder, Page};
@@ -21,17 +22,35 @@ use crate::templates::Templates;
 use crate::{Audience, Language, ReferenceRun, Runs, custom_course, plain};
 
 /// Input for the book in all languages.
-#[derive(Clone, Copy)]
 pub(crate) struct BookInput<'a> {
     pub audience: Audience<'a>,
     pub is_custom_course: bool,
     pub runs: &'a Runs,
     pub program: crate::Program<'a>,
+    drills: Option<Drills>,
+    syllabus: Syllabus,
+}
+
+impl<'a> BookInput<'a> {
+    /// Loads the parts of the course that are the same in all languages.
+    pub fn new(
+        audience: Audience<'a>,
+        is_custom_course: bool,
+        runs: &'a Runs,
+        program: crate::Program<'a>,
+    ) -> BookInput<'a> {
+        let course = audience.course();
+        let files = audience.files();
+        // Drills that do not load are left out of the book; `labkit lint` reports their problems.
+        let drills = labkit_course::load_drills(files).ok().flatten();
+        let syllabus = Syllabus::of(files, &course.course, |folder| Some(&course.labs.get(folder)?.lab));
+        BookInput { audience, is_custom_course, runs, program, drills, syllabus }
+    }
 }
 
 /// Converts a course to the contents of the book in one language. `languages` are all languages of the book.
 pub(crate) fn contents(
-    input: BookInput<'_>,
+    input: &BookInput<'_>,
     language: Language,
     chapters_in: Language,
     languages: &[Language],
@@ -40,14 +59,13 @@ pub(crate) fn contents(
     let files = input.audience.files();
     let mut builder = PageBuilder { input, language, places: places(input), files: BTreeMap::new() };
     let sessions = builder.sessions();
-    // Drills that do not load are left out of the book; `labkit lint` reports their problems.
-    let drills = labkit_course::load_drills(files).ok().flatten();
-    let exam = drills.as_ref().and_then(|drills| drills.exam.as_ref());
+    let drills = input.drills.as_ref();
+    let exam = drills.and_then(|drills| drills.exam.as_ref());
     let course_page = CoursePage {
         title: course.course.title.in_language(language),
         sessions,
         exam: exam.map(|exam| ExamPage::new(exam, course, files, language)),
-        drills: drills.map(|drills| DrillsPage::new(&drills, language)),
+        drills: drills.map(|drills| DrillsPage::new(drills, language)),
     };
     let pages =
         input.is_custom_course.then(|| builder.front_pages(input.audience.pages(), &course_page, languages));
@@ -65,14 +83,14 @@ pub(crate) fn contents(
         page_filter,
         schemas: schemas.map(|(file, schema)| (file.to_owned(), schema)).collect(),
         commands: crate::commands::pages((input.program)(language)),
-        syllabus: Syllabus::of(files, &course.course, |folder| Some(&course.labs.get(folder)?.lab)),
+        syllabus: input.syllabus.clone(),
         files: builder.files,
     }
 }
 
 /// Converts the pages of a course in one language, and collects the files that they link to.
 struct PageBuilder<'a> {
-    input: BookInput<'a>,
+    input: &'a BookInput<'a>,
     language: Language,
     places: Places,
     /// By their path in the book.
@@ -167,7 +185,7 @@ fn numbered(title: String, labs: &[LabPage]) -> String {
 }
 
 /// Maps the files of pages to their paths in the book. All languages of a page have the same path.
-fn places(input: BookInput<'_>) -> Places {
+fn places(input: &BookInput<'_>) -> Places {
     let course = input.audience.course();
     let labs = course.labs.keys().map(|path| (format!("{path}/README.md"), format!("labs/{path}/index.md")));
     let of_sessions = course.sessions.values().flat_map(|pages| [&pages.chapter, &pages.lecturer]);

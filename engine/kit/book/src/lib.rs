@@ -99,14 +99,14 @@ pub type Program<'a> = &'a dyn Fn(Language) -> clap::Command;
 /// Returns the start page, which links to all languages.
 pub fn build(options: BuildOptions<'_>) -> Result<PathBuf, BookError> {
     let BuildOptions { audience, is_custom_course, runs, program, .. } = options;
-    let input = BookInput { audience, is_custom_course, runs, program };
+    let input = BookInput::new(audience, is_custom_course, runs, program);
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
     let languages = audience.languages();
     let contents = |language: &Language| {
         let candidates = [*language, Language::En].into_iter().chain(languages.iter().copied());
         let authored: Vec<Language> = candidates.chain(Language::built_in()).filter(is_authored).collect();
         let chapters_in = language.closest(authored.iter().copied()).or(authored.first().copied());
-        from_lab::contents(input, *language, chapters_in.unwrap_or(*language), &languages)
+        from_lab::contents(&input, *language, chapters_in.unwrap_or(*language), &languages)
     };
     site::build(
         &options.root,
@@ -157,8 +157,9 @@ pub fn preprocess(
     runs: &Runs,
     program: Program<'_>,
 ) -> Result<String, BookError> {
-    let book_input = BookInput { audience, is_custom_course: false, runs, program };
+    let is_custom_course = false;
+    let book_input = BookInput::new(audience, is_custom_course, runs, program);
     preprocess::process(input, |language| {
-        from_lab::contents(book_input, language, language, &audience.languages())
+        from_lab::contents(&book_input, language, language, &audience.languages())
     })
 }
