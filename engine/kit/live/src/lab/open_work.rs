@@ -1,10 +1,12 @@
 //! The student's work while a lab runs. It outlives the lab's worlds, together with the records that are not stored yet.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use labkit_screen::Failure;
 use labkit_text::text;
 use labkit_work::{
-    Cause, Changes, Cursor, EndReason, HomeFiles, Journal, JournalHeader, Version, Work, WorkError,
+    Cause, Changes, Cursor, EndReason, HomeFiles, Journal, JournalHeader, Replay, Version, Work, WorkError,
 };
 
 use super::options::LiveOptions;
@@ -34,6 +36,8 @@ pub(super) struct OpenWork {
     pub unstored: Changes,
     /// The version at which the student had stopped the lab before this start.
     pub stopped: Option<Version>,
+    /// The points of the earlier versions that were graded with this lab. Grading them again would give the same.
+    pub replays: BTreeMap<Version, Replay>,
     computer: Computer,
     grading_digest: u64,
 }
@@ -47,6 +51,7 @@ impl OpenWork {
             cause: if cursor.entry().is_some() { Cause::Progress } else { Cause::Start },
             unstored: Changes::default(),
             stopped: if end == Some(EndReason::Stopped) { work.latest() } else { None },
+            replays: BTreeMap::new(),
             grading_digest: grading_digest(lab),
             work,
             cursor,
@@ -96,7 +101,9 @@ impl LiveOptions {
 
     /// Replaces the lab by an edited version of it, between two worlds.
     pub fn change_lab(&mut self, lab: labkit_course::LabFolder) {
-        self.work.lock().grading_digest = grading_digest(&lab.lab);
+        let mut open = self.work.lock();
+        open.grading_digest = grading_digest(&lab.lab);
+        open.replays.clear();
         self.lab = lab;
     }
 

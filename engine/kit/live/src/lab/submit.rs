@@ -77,7 +77,7 @@ fn describe(live: &LiveLab, chosen: GradedVersion, earlier_work: Option<Text>) -
 }
 
 /// Selects the version that counts. Saved points are only claims, so earlier versions are graded until the choice is
-/// certain.
+/// certain. One that was graded before is graded again only if it is chosen.
 async fn work_that_counts(live: &LiveLab) -> Result<Selection, Failure> {
     let lab = live.session.lab();
     checks::points(live).await;
@@ -86,7 +86,8 @@ async fn work_that_counts(live: &LiveLab) -> Result<Selection, Failure> {
         live.options.with_work(|work| work.candidates_for(&[grading_digest(&live.options.lab.lab)]));
     let current = grade_current(live).await?;
     let now = current.replay.graded.points;
-    let mut points = BTreeMap::from([(version, labkit_work::Replay::Points(now))]);
+    let mut points = live.options.work.lock().replays.clone();
+    points.insert(version, labkit_work::Replay::Points(now));
     let mut earlier_versions = BTreeMap::new();
     let Decision { counted, unconfirmed, .. } = loop {
         let choice = choose(&candidates, &policy(lab), &points);
@@ -101,7 +102,12 @@ async fn work_that_counts(live: &LiveLab) -> Result<Selection, Failure> {
             }
         }
     };
-    if let Some(Ok(other)) = counted.and_then(|counted| earlier_versions.remove(&counted.candidate.version))
+    let chosen = match counted.map(|counted| counted.candidate.version) {
+        Some(chosen) if let Some(graded) = earlier_versions.remove(&chosen) => Some(graded),
+        Some(chosen) if chosen != version => Some(Ok(grade_version(live, chosen).await?)),
+        _ => None,
+    };
+    if let Some(Ok(other)) = chosen
         && let Some(note) = reason_to_prefer(lab, &other.replay, &current.replay)
     {
         return Ok(Selection { version: other, note: Some(note) });
@@ -171,6 +177,7 @@ async fn grade_version(live: &LiveLab, version: Version) -> Result<GradedVersion
     submission.answers.retain(|id, _| lab.lab.tasks.iter().any(|task| lab.lab.asks(task, id)));
     let text = Release::current().to_yaml_comment() + &submission.to_yaml();
     let graded = grade_text(live, &text, variant_seed).await?;
+    live.options.work.lock().replays.insert(version, labkit_work::Replay::Points(graded.points));
     let replay = Replay { submission, text, graded, lost: Vec::new() };
     Ok(GradedVersion { replay, variant_seed, left_out: BTreeMap::new() })
 }

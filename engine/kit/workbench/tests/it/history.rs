@@ -6,7 +6,7 @@ use labkit_live::StartPoint;
 use labkit_live::protocol::{Client, requests};
 
 use crate::laptop::{Laptop, run};
-use crate::student::tiny_lab;
+use crate::student::{GRADINGS, tiny_lab};
 
 const LAB: &str = "\
 cluster: {etcd: {members: 1}}
@@ -193,6 +193,27 @@ fn points_are_claimed_without_a_check_and_submitted_after_practice() {
         &["1 step done, 1/7 points previous-2:", "Undid: labkit reset --task 1"],
     );
     laptop.check("labkit submit --current --force", &["earns 1 of 7"]);
+}
+
+#[test]
+fn a_second_submission_does_not_replay_undone_work_again() {
+    let mut laptop = Laptop::new(LAB);
+    laptop.check("etcdctl put c x; labkit undo", &["Undid"]);
+    let gradings = laptop.in_world(async |lab| {
+        run(lab, "etcdctl put a x; labkit submit", None).await;
+        let first = GRADINGS.take();
+        run(lab, "labkit submit --force", None).await;
+        [first, GRADINGS.take()]
+    });
+    assert_eq!(gradings, [2, 1]);
+}
+
+#[test]
+fn a_second_submission_also_contains_the_better_earlier_work() {
+    let mut laptop = Laptop::new(LAB);
+    laptop.check("etcdctl put b x; labkit undo", &["Undid"]);
+    let printed = laptop.in_world(async |lab| run(lab, "labkit submit; labkit submit --force", None).await);
+    assert_eq!(printed.matches("earns 2 of 7").count(), 2, "{printed}");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Runs a lab on a host that keeps everything in memory.
 
+use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -83,6 +84,11 @@ impl Host for MemoryHost {
     }
 }
 
+thread_local! {
+    /// The number of submissions that the labs of this test have graded.
+    pub static GRADINGS: Cell<usize> = const { Cell::new(0) };
+}
+
 /// A machine whose real time is the lab's.
 pub struct VirtualMachine;
 
@@ -94,6 +100,7 @@ impl Machine for VirtualMachine {
         submission: Submission,
         options: GradeOptions,
     ) -> Result<Report, Failure> {
+        GRADINGS.set(GRADINGS.get() + 1);
         Ok(tokio::task::spawn_blocking(move || grade(&lab, &submission, &options)).await.unwrap())
     }
 
