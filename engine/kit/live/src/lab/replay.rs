@@ -49,13 +49,14 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
     Ok(Replay { submission, text, graded, lost })
 }
 
-/// Grades the submission as `labkit run` does.
+/// Grades the submission as `labkit run` does, but without a timeline.
 pub(super) async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Failure> {
     let files = MemoryFiles([("submission.yaml".to_owned(), text.as_bytes().to_vec())].into());
     let submission = load_submission(&files, "", &live.options.lab.lab).map_err(|problems| {
         Failure::bug(format!("the submission: {}", render_plain(&problems, Language::En)))
     })?;
-    let options = GradeOptions { seed, live_seeds_only: true, ..GradeOptions::default() };
+    let options =
+        GradeOptions { seed, live_seeds_only: true, skips_timeline: true, ..GradeOptions::default() };
     live.host.machine().grade(live.options.lab.clone(), submission, options).await
 }
 

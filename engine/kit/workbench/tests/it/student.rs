@@ -100,6 +100,7 @@ impl Machine for VirtualMachine {
         submission: Submission,
         options: GradeOptions,
     ) -> Result<Report, Failure> {
+        assert!(options.skips_timeline, "a lab only compares points");
         GRADINGS.set(GRADINGS.get() + 1);
         Ok(tokio::task::spawn_blocking(move || grade(&lab, &submission, &options)).await.unwrap())
     }

@@ -69,9 +69,7 @@ impl GradingJob {
         };
         let progress = |done, total| send(FromGrader::Grading { done, total });
         let grading = Grading { progress: &progress, ..Grading::of(lab, &submission, &self.options) };
-        let mut report = grading.run(Keep::Report).report;
-        // It is most of the report, and the lab only compares points.
-        report.timeline.clear();
+        let report = grading.run(Keep::Report).report;
         send(FromGrader::Report { report: serde_json::to_string(&report).expect("a report is plain data") });
     }
 }
