@@ -89,6 +89,10 @@ impl Follower {
         // No record follows a successful read, so it is decided when the server knows its user.
         let mut authenticating = FuturesUnordered::new();
         loop {
+            // Skip repeated work, because its records matter only as effects of an earlier request.
+            if self.pending.is_empty() {
+                seen = self.recorder.skip_repetition(seen).await;
+            }
             let until_overdue = self.writes.values().min().map(|due| due.saturating_sub(self.run.now()));
             let overdue = OptionFuture::from(until_overdue.map(tokio::time::sleep));
             tokio::select! {

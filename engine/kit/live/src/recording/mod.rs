@@ -32,6 +32,7 @@ use labkit_steps::Step;
 use parking_lot::Mutex;
 use regex::Regex;
 use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
 
 pub(crate) use answers::RecordedAnswerTime;
 pub(crate) use commands::{Command, CommandObserver, Source, with_all_objects};
@@ -45,6 +46,8 @@ pub(crate) struct Recorder {
     recording: Arc<Mutex<Recording>>,
     /// Counts the changes that a snapshot has to include.
     changes: watch::Sender<u64>,
+    /// Wakes the task that follows the trace.
+    repetition_ended: Arc<Notify>,
     command_observer: Arc<OnceLock<CommandObserver>>,
     running: Arc<Mutex<Vec<running::RunningCommand>>>,
 }

@@ -26,6 +26,19 @@ impl Recorder {
     /// Records the requests after this trace record again.
     pub fn end_repetition(&self, last: RecordId) {
         self.recording.lock().repetitions.last_mut().expect("a repetition has begun").end = last + 1;
+        self.repetition_ended.notify_one();
+    }
+
+    /// If the trace record after `seen` is repeated work, waits for the end of the repetition and returns its last
+    /// record. Otherwise returns `seen`.
+    pub(super) async fn skip_repetition(&self, seen: RecordId) -> RecordId {
+        loop {
+            match self.end_of_repetition(seen + 1) {
+                None => return seen,
+                Some(RecordId::MAX) => self.repetition_ended.notified().await,
+                Some(end) => return end - 1,
+            }
+        }
     }
 
     pub(super) fn is_repeating(&self) -> bool {
@@ -33,7 +46,12 @@ impl Recorder {
     }
 
     pub(super) fn is_repeated(&self, record: RecordId) -> bool {
-        self.recording.lock().repetitions.iter().any(|records| records.contains(&record))
+        self.end_of_repetition(record).is_some()
+    }
+
+    fn end_of_repetition(&self, record: RecordId) -> Option<RecordId> {
+        let recording = self.recording.lock();
+        recording.repetitions.iter().find(|records| records.contains(&record)).map(|records| records.end)
     }
 
     /// Takes the steps and the times of the saved work that has just been replayed.
@@ -63,5 +81,28 @@ impl Recorder {
         let used = recording.steps.iter().filter_map(|recorded| recorded.step.exec.as_ref()?.session);
         recording.last_session = used.fold(recording.last_session, u32::max).saturating_add(1);
         recording.last_session
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::pin::pin;
+
+    use futures::FutureExt;
+
+    use super::*;
+
+    #[test]
+    fn only_the_records_of_a_repetition_are_skipped() {
+        let recorder = Recorder::default();
+        recorder.begin_repetition(10, &[]);
+        assert_eq!(recorder.skip_repetition(9).now_or_never(), Some(9));
+
+        let mut skipped = pin!(recorder.skip_repetition(12));
+        assert_eq!(skipped.as_mut().now_or_never(), None);
+        recorder.end_repetition(20);
+        recorder.begin_repetition(25, &[]);
+        assert_eq!(skipped.now_or_never(), Some(20));
+        assert_eq!(recorder.skip_repetition(20).now_or_never(), Some(20));
     }
 }
