@@ -2,7 +2,8 @@
 //! This crate does not depend on Kubernetes.
 //!
 //! - [`world`]: [`World`], the handle to a simulation, and [`run`], which creates a runtime and a world.
-//! - `stepped`: [`Stepped`], a live world for hosts without threads. `aside`: work in a second world.
+//! - `staged`: [`Staged`], a world that can wait between stages. `stepped`: [`Stepped`], a live world for hosts without
+//!   threads. `aside`: work in a second world.
 //! - [`clock`]: [`Clock`], the only source of time, with fast-forward and date shifts. [`Pace`] selects virtual or real
 //!   time. `date_shift`: long times, in which all machines are suspended.
 //! - [`sleep`]: [`Sleep`], in which a settled world skips its heartbeats and lease renewals.
@@ -34,6 +35,7 @@ pub mod outside;
 pub mod prometheus;
 pub mod seed;
 pub mod sleep;
+mod staged;
 mod stepped;
 pub mod tasks;
 pub mod trace;
@@ -50,6 +52,7 @@ pub use log::{LogFormat, LogSink, log_error, log_info, log_info_at, log_warning}
 pub use network::{HeldMessage, LinkError, Network, Rule, RuleId};
 pub use seed::{Rng, Seed};
 pub use sleep::{KeepAwake, Sleep};
+pub use staged::Staged;
 pub use stepped::Stepped;
 pub use tasks::{Component, ComponentState, caused_by, current_cause, current_component, spawn};
 pub use trace::{Payload, Record, RecordId, Trace};

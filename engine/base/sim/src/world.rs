@@ -8,13 +8,11 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use futures::FutureExt;
-use futures::future::LocalBoxFuture;
 use jiff::{SignedDuration, Timestamp};
 use labkit_edition::{Difference, Edition};
 use parking_lot::Mutex;
 
-use crate::aside::{Aside, Jobs};
+use crate::aside::Jobs;
 use crate::clock::{Clock, Pace};
 use crate::disk::Disk;
 use crate::log::LogSink;
@@ -22,6 +20,7 @@ use crate::network::Network;
 use crate::outside::Outside;
 use crate::seed::{Rng, Seed, fnv1a};
 use crate::sleep::Sleep;
+use crate::staged::Staged;
 use crate::tasks::Component;
 use crate::trace::Trace;
 
@@ -105,41 +104,8 @@ where
     F: FnOnce(World) -> Fut,
     Fut: Future,
 {
-    let mut output = None;
-    let slot = &mut output;
-    let body = move |world| {
-        let future = body(world);
-        async move { *slot = Some(future.await) }.boxed_local()
-    };
-    block_on(pace, seed, secret, Box::new(body));
-    output.expect("the body has ended")
-}
-
-/// The part of [`run`] that is not generic. Tokio's event loop is thus compiled once, and with the optimisation of this
-/// crate.
-fn block_on<'a>(
-    pace: Pace,
-    seed: u64,
-    secret: u64,
-    body: Box<dyn FnOnce(World) -> LocalBoxFuture<'a, ()> + 'a>,
-) {
-    let runtime = runtime(pace);
-    let world = runtime.block_on(async { World::with_secret(pace, seed, secret) });
-    let mut driver = std::pin::pin!(async {
-        let body = body(world.clone());
-        world.component("driver").run(body).await;
-        world.end().await;
-    });
-    let mut is_interrupted = async || {
-        tokio::select! {
-            biased;
-            () = &mut driver => false,
-            () = world.jobs().added() => true,
-        }
-    };
-    while runtime.block_on(is_interrupted()) {
-        world.jobs().begin().into_iter().for_each(Aside::finish);
-    }
+    let staged = Staged::new(pace, seed, secret);
+    staged.run(async { body(staged.world().clone()).await })
 }
 
 pub(crate) fn runtime(pace: Pace) -> tokio::runtime::Runtime {
