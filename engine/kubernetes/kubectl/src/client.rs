@@ -64,8 +64,8 @@ impl Client {
     /// Asks the server each time, so the result includes new custom resources.
     pub async fn served_apis(&self) -> Result<ServedApis, ClientError> {
         let discovery = self.0.discover().await?;
-        let resources = discovery.resources.into_iter().map(|found| found.resource).collect();
-        Ok(ServedApis { versions: discovery.versions, resources })
+        let resources = discovery.resources.iter().map(|found| found.resource.clone()).collect();
+        Ok(ServedApis { versions: discovery.versions.clone(), resources })
     }
 
     /// Returns `None` if the server does not find the object.

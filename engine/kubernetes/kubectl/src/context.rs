@@ -38,7 +38,7 @@ pub(crate) struct Kubectl {
     pub command_headers: http::HeaderMap,
     settings: OnceLock<Result<Settings>>,
     connection: OnceLock<Result<Arc<dyn Connection>>>,
-    pub(crate) discovered: OnceCell<Discovery>,
+    pub(crate) discovered: OnceCell<Arc<Discovery>>,
     warnings: Mutex<BTreeSet<String>>,
     /// Set when the standard output cannot be written, which ends the command.
     output_error: watch::Sender<Option<Error>>,

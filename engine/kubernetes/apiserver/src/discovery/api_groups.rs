@@ -2,7 +2,6 @@
 //! Counterpart: `k8s.io/apiserver/pkg/endpoints/discovery`.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -11,8 +10,9 @@ use http::{HeaderMap, HeaderValue, StatusCode};
 use labkit_api::{GroupVersionKind, Verb};
 use labkit_client::Response;
 use labkit_kinds::groups::apiextensions::custom_resource_definitions;
-use labkit_kinds::groups::group_versions;
+use labkit_kinds::groups::is_served;
 use labkit_kinds::kind::Kind;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -27,7 +27,11 @@ pub(crate) fn serve(served: &ServedKinds, headers: &HeaderMap, segments: &[&str]
             if let Some(version) = negotiate::aggregated_discovery(headers) {
                 return aggregated(served, headers, segments[0] == "api", version);
             }
-            if segments[0] == "api" { core_versions() } else { group_list(served) }
+            if segments[0] == "apis" {
+                let body = served.discovery.get_or_build(Document::GroupList, || group_list(served));
+                return respond::full_response(StatusCode::OK, "application/json", body);
+            }
+            core_versions()
         }
         ["api", "v1"] => return serve_resource_list(served, "", "v1"),
         ["apis", group] => match groups(served).into_iter().find(|(found, _)| found == group) {
@@ -47,20 +51,30 @@ pub(crate) fn serve(served: &ServedKinds, headers: &HeaderMap, segments: &[&str]
     respond::value(StatusCode::OK, &value)
 }
 
-/// Resource lists of the built-in kinds by group and version.
-static BUILT_IN_RESOURCE_LISTS: LazyLock<BTreeMap<(&str, &str), Bytes>> = LazyLock::new(|| {
-    let list = |&(group, version): &(&'static str, &'static str)| {
-        ((group, version), to_json(&resource_list(&ServedKinds::built_in(), group, version)))
-    };
-    group_versions().iter().map(list).collect()
-});
+/// The documents of a [`ServedKinds`] that were requested. kubectl asks for two of them in each command.
+#[derive(Debug, Default)]
+pub(crate) struct Documents(Mutex<BTreeMap<Document, Bytes>>);
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Document {
+    GroupList,
+    ResourceList { group: String, version: String },
+    Aggregated { core: bool, version: &'static str },
+}
+
+impl Documents {
+    fn get_or_build(&self, document: Document, build: impl FnOnce() -> Value) -> Bytes {
+        self.0.lock().entry(document).or_insert_with(|| to_json(&build())).clone()
+    }
+}
 
 fn serve_resource_list(served: &ServedKinds, group: &str, version: &str) -> Response {
-    let body =
-        match BUILT_IN_RESOURCE_LISTS.get(&(group, version)).filter(|_| !served.has_custom(group, version)) {
-            Some(list) => list.clone(),
-            None => to_json(&resource_list(served, group, version)),
-        };
+    // All clusters of a process share the lists of the built-in kinds.
+    let built_in = ServedKinds::built_in();
+    let is_built_in = is_served(group, version) && !served.has_custom(group, version);
+    let served = if is_built_in { &*built_in } else { served };
+    let document = Document::ResourceList { group: group.to_owned(), version: version.to_owned() };
+    let body = served.discovery.get_or_build(document, || resource_list(served, group, version));
     respond::full_response(StatusCode::OK, "application/json", body)
 }
 
@@ -157,16 +171,18 @@ fn storage_version_hash(kind: &'static Kind) -> String {
 }
 
 /// Aggregated discovery: all groups in one document. Its ETag lets clients revalidate their cache.
-fn aggregated(served: &ServedKinds, headers: &HeaderMap, core: bool, version: &str) -> Response {
-    let groups = groups(served).into_iter().filter(|(group, _)| group.is_empty() == core);
-    let items: Vec<Value> =
-        groups.map(|(group, versions)| aggregated_group(served, group, &versions)).collect();
-    let list = json!({
-        "kind": "APIGroupDiscoveryList", "apiVersion": format!("apidiscovery.k8s.io/{version}"), "metadata": {},
-        "items": items,
+fn aggregated(served: &ServedKinds, headers: &HeaderMap, core: bool, version: &'static str) -> Response {
+    let body = served.discovery.get_or_build(Document::Aggregated { core, version }, || {
+        let groups = groups(served).into_iter().filter(|(group, _)| group.is_empty() == core);
+        let items: Vec<Value> =
+            groups.map(|(group, versions)| aggregated_group(served, group, &versions)).collect();
+        json!({
+            "kind": "APIGroupDiscoveryList", "apiVersion": format!("apidiscovery.k8s.io/{version}"), "metadata": {},
+            "items": items,
+        })
     });
     let content_type = format!("application/json;g=apidiscovery.k8s.io;v={version};as=APIGroupDiscoveryList");
-    let mut response = respond::with_etag(headers, &content_type, to_json(&list));
+    let mut response = respond::with_etag(headers, &content_type, body);
     response.headers_mut().insert(http::header::VARY, HeaderValue::from_static("Accept"));
     response
 }

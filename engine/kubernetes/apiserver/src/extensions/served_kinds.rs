@@ -14,6 +14,7 @@ use labkit_kinds::groups::{self, KINDS};
 use labkit_kinds::kind::Kind;
 
 use super::aggregation::AggregatedApi;
+use crate::discovery::api_groups::Documents;
 
 const VERBS: &[Verb] = &[
     Verb::Delete,
@@ -34,6 +35,7 @@ pub(crate) struct ServedKinds {
     custom_kinds: Vec<ServedCustomKind>,
     aggregated_apis: Vec<AggregatedApi>,
     group_versions: Vec<(&'static str, &'static str)>,
+    pub discovery: Documents,
     /// Index of the OpenAPI documents, cached at the first request.
     pub open_api_index: OnceLock<Bytes>,
     /// ETags of the OpenAPI v2 document in JSON and in protobuf, cached at the first request.

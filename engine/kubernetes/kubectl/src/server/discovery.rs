@@ -1,16 +1,24 @@
 //! The resources that a server has, and the names that select them. Counterpart: client-go's `restmapper`.
 //!
-//! The two documents of aggregated discovery are requested once per command, and are never stored.
+//! The two documents of aggregated discovery are requested once per command, and are never stored on disk.
 
+use std::sync::Arc;
+
+use bytes::Bytes;
 use labkit_api::json::Json;
 use labkit_api::{GroupVersionKind, Resource, Scope};
+use parking_lot::Mutex;
 use serde_json::Value;
 
+use super::response;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, distinct, error};
 
 const AGGREGATED: &str =
     "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
+
+/// The last two documents, and their content. Parsing them takes longer than the rest of most commands in the simulation.
+static LAST: Mutex<Option<([Bytes; 2], Arc<Discovery>)>> = Mutex::new(None);
 
 /// Built-in resources, for commands that need no discovery: `resource::pods().path(namespace, Some(name))`.
 pub(crate) mod resource {
@@ -51,15 +59,25 @@ pub(crate) struct Discovery {
 
 impl Kubectl {
     pub async fn discovery(&self) -> Result<&Discovery> {
-        self.discovered.get_or_try_init(|| self.discover()).await
+        Ok(self.discovered.get_or_try_init(|| self.discover()).await?)
     }
 
     /// Requests the documents again.
-    pub async fn discover(&self) -> Result<Discovery> {
-        let mut discovery = Discovery::default();
-        for path in ["/api", "/apis"] {
-            discovery.add(&self.get(path).accept(AGGREGATED).json().await?)?;
+    pub async fn discover(&self) -> Result<Arc<Discovery>> {
+        let document = |path| self.get(path).accept(AGGREGATED).bytes();
+        let documents = [document("/api").await?, document("/apis").await?];
+        let mut last = LAST.lock();
+        if let Some((known, discovery)) = &*last
+            && *known == documents
+        {
+            return Ok(discovery.clone());
         }
+        let mut discovery = Discovery::default();
+        for document in &documents {
+            discovery.add(&response::parse(document)?)?;
+        }
+        let discovery = Arc::new(discovery);
+        *last = Some((documents, discovery.clone()));
         Ok(discovery)
     }
 
