@@ -199,10 +199,9 @@ impl StoreHistory {
     /// Encodes the history for a file. In JSON, every quote of the stored objects would need an escape.
     pub fn encode(&self) -> Vec<u8> {
         const NUMBERS_BYTES: usize = 16;
-        let mut bytes =
+        let bytes: Vec<u8> =
             Vec::with_capacity(self.writes.iter().map(|write| write.size() + NUMBERS_BYTES).sum());
-        postcard::to_extend(self, &mut bytes).expect("a history is plain data");
-        bytes
+        postcard::serialize_with_flavor(self, bytes).expect("a history is plain data")
     }
 
     /// Decodes a history from a file, including the JSON of earlier releases.

@@ -10,7 +10,7 @@
 //! - `config`: configuration of the cluster.
 //! - `counters`: a member's counters for `/metrics`.
 //! - [`ctl`]: etcdctl's commands; `command_line`: conversion of requests to such commands.
-//! - `ids`: ids of members and clusters.
+//! - `encoding`: the bytes of log entries and snapshots. `ids`: ids of members and clusters.
 //! - `mvcc`, `lease`: the replicated state, without I/O.
 //! - `proposal`, `entry`: changes and log entries, with the types that openraft needs; `runtime`: its async runtime.
 //! - `raft`, `election`: openraft on simulated disks and links, with etcd's election rules.
@@ -41,6 +41,7 @@ mod config;
 mod counters;
 pub mod ctl;
 mod election;
+mod encoding;
 mod entry;
 pub mod error;
 #[cfg(feature = "grpc")]

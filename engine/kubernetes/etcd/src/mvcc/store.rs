@@ -12,6 +12,7 @@ use super::history::{History, Revision, Version};
 use super::range::{Keys, RangeResult, select};
 use crate::admin::Admin;
 use crate::api::{EventKind, KeyValue, RangeRequest};
+use crate::encoding;
 use crate::error::EtcdError;
 use crate::lease::Lessor;
 
@@ -84,20 +85,17 @@ impl Dump {
     /// after it. Only the last chunk may be smaller than `bytes`. Together, the chunks equal serde's encoding of the
     /// dump.
     pub fn chunk(&self, from: usize, bytes: usize) -> (Vec<u8>, Option<usize>) {
-        fn write(out: &mut Vec<u8>, value: &impl Serialize) {
-            postcard::to_extend(value, out).expect("our own types can be written");
-        }
         let mut out = Vec::with_capacity(bytes + bytes / 8);
         if from == 0 {
-            write(&mut out, &(self.revision, self.compact_revision, self.changes.len()));
+            encoding::append(&mut out, &(self.revision, self.compact_revision, self.changes.len()));
         }
         for (number, change) in self.changes.iter().enumerate().skip(from) {
             if out.len() >= bytes {
                 return (out, Some(number));
             }
-            write(&mut out, change);
+            encoding::append(&mut out, change);
         }
-        write(&mut out, &(&self.leases, &self.admin));
+        encoding::append(&mut out, &(&self.leases, &self.admin));
         (out, None)
     }
 

@@ -13,6 +13,7 @@ use super::frame;
 use super::reader::{Replayed, replay};
 use super::record::{Head, Kind};
 use crate::api::RequestOp;
+use crate::encoding;
 use crate::entry::{Entry, LogId};
 use crate::proposal::Command;
 
@@ -160,7 +161,7 @@ impl Wal {
         let before = self.unwritten.len();
         self.chain = frame::write(&mut self.unwritten, self.chain, |out| {
             out.push(kind as u8);
-            postcard::to_extend(content, out).expect("our own types can be written");
+            encoding::append(out, content);
         });
         self.length += self.unwritten.len() - before;
     }
