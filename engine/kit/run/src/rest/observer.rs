@@ -44,6 +44,10 @@ impl RestObserver {
         self.last = sample;
     }
 
+    pub fn last(&self) -> &Sample {
+        &self.last
+    }
+
     /// The time since the last change.
     pub fn quiet_time(&self, at: Duration) -> Duration {
         at.saturating_sub(self.changed_at)
