@@ -4,9 +4,9 @@
 //! each starts with a checksum, and appears by a rename.
 
 use std::cmp::Reverse;
-use std::fmt::{self, Debug, Write as _};
+use std::fmt::Debug;
 use std::fs::{self, File};
-use std::io::{self, Read, Write as _};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -74,16 +74,7 @@ impl CacheEntry {
 }
 
 fn digest(start: Sha256, value: &impl Debug) -> Sha256 {
-    struct Hasher(Sha256);
-    impl fmt::Write for Hasher {
-        fn write_str(&mut self, text: &str) -> fmt::Result {
-            self.0.update(text);
-            Ok(())
-        }
-    }
-    let mut hasher = Hasher(start);
-    writeln!(hasher, "{value:?}").expect("hashing cannot fail");
-    hasher.0
+    start.chain_update(format!("{value:?}\n"))
 }
 
 /// Covers the name too, so that a file is valid for one key only.

@@ -99,30 +99,40 @@ pub(super) fn checks_and_conditions(file: &Value) -> Vec<String> {
 
 fn checks_in_tasks(file: &Value, lists: &[&str]) -> Vec<String> {
     let mut checks = Vec::new();
-    for task in item_pointers(file, "/tasks") {
+    for (pointer, task) in located_items("", "tasks", &file["tasks"]) {
         for list in lists {
-            checks.extend(item_pointers(file, &format!("{task}/{list}")));
+            checks.extend(located_items(&pointer, list, &task[list]));
         }
     }
-    with_inner_checks(file, checks)
+    add_inner_checks(checks)
 }
 
 /// Adds the JSON pointers of the checks in these checks.
-pub(super) fn with_inner_checks(file: &Value, mut checks: Vec<String>) -> Vec<String> {
-    // The list grows while it is searched.
-    let mut next = 0;
-    while let Some(check) = checks.get(next).cloned() {
-        for list in ["all", "any", "trial/checks"] {
-            checks.extend(item_pointers(file, &format!("{check}/{list}")));
-        }
-        next += 1;
-    }
-    checks
+pub(super) fn with_inner_checks(file: &Value, checks: Vec<String>) -> Vec<String> {
+    let located = |pointer: String| {
+        let check = file.pointer(&pointer).unwrap_or(&Value::Null);
+        (pointer, check)
+    };
+    add_inner_checks(checks.into_iter().map(located).collect())
 }
 
-fn item_pointers(file: &Value, list: &str) -> Vec<String> {
-    let length = file.pointer(list).and_then(Value::as_array).map_or(0, Vec::len);
-    (0..length).map(|index| format!("{list}/{index}")).collect()
+/// Takes each check with its pointer, because following a pointer is slow.
+fn add_inner_checks(mut checks: Vec<(String, &Value)>) -> Vec<String> {
+    // The list grows while it is searched.
+    let mut next = 0;
+    while let Some((pointer, check)) = checks.get(next).cloned() {
+        checks.extend(located_items(&pointer, "all", &check["all"]));
+        checks.extend(located_items(&pointer, "any", &check["any"]));
+        checks.extend(located_items(&pointer, "trial/checks", &check["trial"]["checks"]));
+        next += 1;
+    }
+    checks.into_iter().map(|(pointer, _)| pointer).collect()
+}
+
+/// Returns the items of a list with their JSON pointers. The list is at the path `field` below the pointer `owner`.
+fn located_items<'a>(owner: &str, field: &str, list: &'a Value) -> Vec<(String, &'a Value)> {
+    let items = list.as_array().into_iter().flatten().enumerate();
+    items.map(|(index, item)| (format!("{owner}/{field}/{index}"), item)).collect()
 }
 
 /// The JSON pointers at which a lab, a submission or a cause of drills can have a list of steps.

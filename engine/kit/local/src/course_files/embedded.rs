@@ -24,15 +24,12 @@ impl EmbeddedFiles {
 
     /// Descends along a path. `Dir::get_entry` would compare it with every file of the course.
     fn entry(self, path: &str) -> Option<&'static DirEntry<'static>> {
-        let path = Path::new(path);
-        let mut entries = self.0.entries();
-        loop {
-            let entry = entries.iter().find(|entry| path.starts_with(entry.path()))?;
-            if entry.path() == path {
-                return Some(entry);
-            }
-            entries = entry.children();
+        let mut found: Option<&DirEntry<'_>> = None;
+        for name in Path::new(path) {
+            let entries = found.map_or(self.0.entries(), DirEntry::children);
+            found = Some(entries.iter().find(|entry| entry.path().file_name() == Some(name))?);
         }
+        found
     }
 }
 
