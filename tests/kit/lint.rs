@@ -2,7 +2,6 @@
 //! two READMEs.
 
 use labkit_course::{Equivalent, Expect, LabFolder};
-use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, LintResult, lint_with};
 use labkit_text::{Language, Text};
 use parking_lot::Mutex;
@@ -94,13 +93,16 @@ fn probes_run_without_mutants_and_report_their_progress() {
         seeds: 1,
         mutants: false,
         probes: true,
-        executor: &in_order,
+        workers: 1,
         progress: &progress,
         sandbox: None,
     };
     let result = lint_with(&lab, options);
     assert_eq!((result.problems.len(), result.mutants, result.probes), (0, 0, 2));
-    assert_eq!(stages.into_inner()[3..], ["submissions: 4 of 4", "probes: 1 of 2", "probes: 2 of 2"]);
+    let stages = stages.into_inner();
+    // The solution has run before the other three.
+    assert_eq!(stages[2], "submissions: 3 of 3");
+    assert!(stages[3].starts_with("probes of ") && stages[3].ends_with(": 1 of 5"), "{stages:?}");
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! Lints small labs whose solution is one manifest: the values that their checks leave free, and their findings.
 
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
-use labkit_lint::executor::in_order;
 use labkit_lint::{FreeSummary, FreeValue, Freedom, LintOptions, LintResult, Weight, lint_with};
 use labkit_text::Language;
 
@@ -28,14 +27,8 @@ fn lint(setup: &str, checks: &str, solution: &str, probes: bool) -> LintResult {
     let files = [("lab.yaml", lab.as_str()), ("README.md", "{{task t}}\n"), ("solution/a.yaml", solution)];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into())).into());
     let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
-    let options = LintOptions {
-        seeds: 1,
-        mutants: !probes,
-        probes,
-        executor: &in_order,
-        progress: &|_| {},
-        sandbox: None,
-    };
+    let options =
+        LintOptions { seeds: 1, mutants: !probes, probes, workers: 1, progress: &|_| {}, sandbox: None };
     let result = lint_with(&lab, options);
     assert_eq!(result.problems, []);
     result
@@ -269,14 +262,8 @@ steps:
     let files = [("lab.yaml", lab), ("README.md", "{{task t}}\n"), ("solution/submission.yaml", solution)];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into())).into());
     let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
-    let options = LintOptions {
-        seeds: 1,
-        mutants: true,
-        probes: false,
-        executor: &in_order,
-        progress: &|_| {},
-        sandbox: None,
-    };
+    let options =
+        LintOptions { seeds: 1, mutants: true, probes: false, workers: 1, progress: &|_| {}, sandbox: None };
     let result = lint_with(&lab, options);
     let survivors: Vec<&str> = result.survivors.iter().map(|survivor| survivor.mutant.as_str()).collect();
     assert_eq!(survivors, ["without-step-2"], "{result:#?}");

@@ -49,7 +49,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_cluster::Cluster;
 use labkit_course::{Files, LabFolder, MemoryFiles, Submission, load_course, load_lab};
-use labkit_lint::{LintOptions, LintResult, executor, lint_with};
+use labkit_lint::{LintOptions, LintResult, lint_with};
 use labkit_live::session::Session;
 use labkit_notation::diagnostic::render_plain;
 use labkit_replay::{GradeOptions, grade};
@@ -150,14 +150,7 @@ fn graded(lab: &LabFolder, submission: &Submission, seed: u64) -> Report {
 fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
     lint_with(
         lab,
-        LintOptions {
-            seeds,
-            mutants: true,
-            probes: true,
-            executor: &executor::in_order,
-            progress: &|_| {},
-            sandbox: None,
-        },
+        LintOptions { seeds, mutants: true, probes: true, workers: 1, progress: &|_| {}, sandbox: None },
     )
 }
 
@@ -165,14 +158,7 @@ fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
 fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
     lint_with(
         lab,
-        LintOptions {
-            seeds,
-            mutants: false,
-            probes: false,
-            executor: &executor::in_order,
-            progress: &|_| {},
-            sandbox: None,
-        },
+        LintOptions { seeds, mutants: false, probes: false, workers: 1, progress: &|_| {}, sandbox: None },
     )
 }
 

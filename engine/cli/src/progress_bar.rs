@@ -52,6 +52,14 @@ impl Progress {
         Progress { bar: Some(bar), plain: false, language, last_detail }
     }
 
+    /// Lets the spinner turn only when something changes. A process with a second thread can have no workers.
+    pub fn without_thread(self) -> Progress {
+        if let Some(bar) = &self.bar {
+            bar.disable_steady_tick();
+        }
+        self
+    }
+
     /// Shows what is being done.
     pub fn set_message(&self, text: impl Localize) {
         let text = text.localize(self.language);

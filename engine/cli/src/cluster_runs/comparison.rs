@@ -1,15 +1,17 @@
 //! Compares the verdicts of a lab's own submissions in the simulation and on a real cluster. The caller reaches the cluster.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use labkit_course::{LabFolder, Submission};
 use labkit_lint::SEED;
-use labkit_lint::executor::{self, Executor};
 use labkit_replay::{GradeOptions, for_verdicts, grade};
 use labkit_reports::report::{CheckReport, ClusterReport, Report};
 use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 use serde::Serialize;
+
+use crate::parallel;
 
 const INDENT: &str = "    ";
 const FINDING_INDENT: &str = "      ";
@@ -65,14 +67,19 @@ struct Uncompared {
 
 impl ClusterComparison {
     /// Grades `start`, `solution`, `right/` and `wrong/` in both ways. The options of `on_cluster` name the submission.
+    /// `progress` gets the number of finished runs and of all runs.
     pub fn of(
         lab: &LabFolder,
-        executor: Executor<'_>,
+        cluster_count: usize,
+        progress: &(dyn Fn(usize, usize) + Sync),
         on_cluster: &(dyn Fn(&Submission, &GradeOptions) -> RealRun + Sync),
     ) -> ClusterComparison {
         let submissions = example_submissions(lab);
-        let runs = executor::map(executor, &submissions, |(name, submission)| {
-            on_cluster(submission, &for_verdicts(name, SEED))
+        let done = AtomicUsize::new(0);
+        let runs = parallel::map_on(cluster_count, submissions.iter(), |(name, submission)| {
+            let run = on_cluster(submission, &for_verdicts(name, SEED));
+            progress(done.fetch_add(1, Ordering::Relaxed) + 1, submissions.len());
+            run
         });
         let mut comparison = ClusterComparison {
             lab: lab.name().to_owned(),

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 use labkit_course::{Files, Submission};
-use labkit_lint::executor::Executor;
 use labkit_local::course_files::{SelectedLab, course_files};
 use labkit_real_cluster::{
     ClusterOptions, ClusterPool, NoGrade, PoolJob, own_program, require_portable_steps,
@@ -82,8 +81,12 @@ impl<'a> LabOnClusters<'a> {
     }
 
     /// Compares the verdicts of the lab's own submissions with those in the simulation.
-    pub fn compare(&self, executor: Executor<'_>) -> ClusterComparison {
-        ClusterComparison::of(&self.lab.folder, executor, &|submission, options| {
+    pub fn compare(
+        &self,
+        cluster_count: usize,
+        progress: &(dyn Fn(usize, usize) + Sync),
+    ) -> ClusterComparison {
+        ClusterComparison::of(&self.lab.folder, cluster_count, progress, &|submission, options| {
             if let Err(why) = require_portable_steps(submission) {
                 return RealRun::NotPortable(why);
             }

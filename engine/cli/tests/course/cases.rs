@@ -39,6 +39,9 @@ const ALSO_QUICK: &[&str] = &[
     "own_kubectl::scripts::get",
 ];
 
+/// A test with this in its name needs a process of its own, which nextest gives it.
+const WORKERS: &str = "workers";
+
 /// Decides how often a thorough test is in the sample, and which changes touch it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
@@ -70,7 +73,10 @@ pub struct Cases {
 }
 
 impl Cases {
-    pub fn new(arguments: Arguments) -> Cases {
+    pub fn new(mut arguments: Arguments) -> Cases {
+        if arguments.exact {
+            arguments.test_threads = Some(1);
+        }
         Cases { arguments, trials: Vec::new(), thorough: Vec::new() }
     }
 
@@ -104,8 +110,10 @@ impl Cases {
         }
         // nextest names each test that it has found in the list, so the choice is not made again.
         let left_out = if self.arguments.exact { BTreeSet::new() } else { left_out(&self.thorough) };
+        let has_threads = !self.arguments.exact && !self.arguments.list;
         let trials = self.trials.into_iter().map(|trial| {
-            let is_ignored = left_out.contains(trial.name());
+            let is_ignored =
+                left_out.contains(trial.name()) || (has_threads && trial.name().contains(WORKERS));
             trial.with_ignored_flag(is_ignored)
         });
         libtest_mimic::run(&self.arguments, trials.collect()).exit_code()
@@ -121,8 +129,15 @@ fn left_out(tests: &[Thorough]) -> BTreeSet<&str> {
     tests.iter().filter(|test| !is_included(test)).map(|test| test.name.as_str()).collect()
 }
 
-/// As in Rust's own harness, a test's thread has its name, which the messages of panics and skips show.
+/// As in Rust's own harness, a test's thread has its name, which the messages of panics and skips show. Only a test of
+/// workers stays on the main thread, because a process with two threads has none.
 fn trial(name: String, test: impl FnOnce() + Send + 'static) -> Trial {
+    if name.contains(WORKERS) {
+        return Trial::test(name, || {
+            test();
+            Ok(())
+        });
+    }
     Trial::test(name.clone(), move || {
         let outcome = thread::Builder::new().name(name).spawn(test)?.join();
         outcome.map_err(|payload| panic::resume_unwind(payload))

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use labkit_course::drills::{APPLICATIONS, Catalogue, Drill, FOLDER, MAIN, QUESTIONS, question_folder};
 use labkit_course::{Files, LabFolder};
-use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, lint_drill, lint_with};
 use labkit_test_host::seeds;
 
@@ -121,7 +120,7 @@ fn check_question(lab: &LabFolder) {
         seeds: seeds(1, 1),
         mutants: false,
         probes: false,
-        executor: &in_order,
+        workers: 1,
         progress: &|_| {},
         sandbox: None,
     };

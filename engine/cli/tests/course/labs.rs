@@ -1,7 +1,6 @@
 //! Grades the submissions that each lab contains.
 
 use labkit_course::LabFolder;
-use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, lint_with};
 use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_sim::Pace;
@@ -9,7 +8,7 @@ use labkit_test_host::seeds;
 
 use crate::cases::{Cases, Kind};
 use crate::files::{in_repository, lab, lab_folders, lab_name};
-use crate::{copies, digests, reference, resume, sleep};
+use crate::{copies, digests, reference, resume, sleep, workers};
 
 pub fn add_to(cases: &mut Cases) {
     for folder in lab_folders() {
@@ -23,6 +22,7 @@ pub fn add_to(cases: &mut Cases) {
         };
         add("submissions", Kind::Submissions, check_submissions);
         add("page", Kind::Other, check_page);
+        add("workers", Kind::Other, workers::check_submissions);
         add("reference", Kind::Other, reference::check);
         add("sleep", Kind::Other, sleep::check);
         add("resume", Kind::Other, resume::check_short_break);
@@ -52,7 +52,7 @@ fn check_submissions(lab: &LabFolder) {
         seeds,
         mutants: is_soak,
         probes: is_soak,
-        executor: &in_order,
+        workers: 1,
         progress: &|_| {},
         sandbox: None,
     };

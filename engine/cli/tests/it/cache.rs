@@ -139,12 +139,13 @@ fn another_build_does_not_use_the_results() {
 }
 
 #[test]
-fn a_result_with_problems_is_not_kept() {
+fn a_result_with_problems_is_kept_too() {
     let home = course(&["alpha"]);
     home.write("labs/alpha/solution/submission.yaml", submission("alpha", "down"));
-    for _ in 0..2 {
-        assert_eq!(labs_run(&home.run(&words(LINT)).exits_with(1)), ["alpha"]);
-    }
+    let computed = home.run(&words(LINT)).exits_with(1);
+    let cached = home.run(&words(LINT)).exits_with(1);
+    assert_eq!((labs_run(&computed), labs_run(&cached)), (vec!["alpha"], vec![]));
+    assert_eq!(cached.out, computed.out);
 }
 
 #[test]

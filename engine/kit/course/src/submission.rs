@@ -262,7 +262,7 @@ impl Submission {
     }
 
     /// Removes the fields that only the course's own submissions use.
-    pub(crate) fn without_course_fields(self) -> Submission {
+    pub fn without_course_fields(self) -> Submission {
         Submission { expect: None, equivalent: Vec::new(), ..self }
     }
 

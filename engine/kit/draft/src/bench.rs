@@ -2,6 +2,7 @@
 //! files that the author will get.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use labkit_api::json::Json;
 use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
@@ -10,10 +11,11 @@ use labkit_lint::{SEED, manifests};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::to_compact_yaml;
 use labkit_notation::duration::LabDuration;
-use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, grade, steps_by_task, trusted};
+use labkit_replay::{GradedRun, Grading, Keep, SharedStart, for_verdicts, grade, steps_by_task, trusted};
 use labkit_reports::report::Report;
 use labkit_steps::{Step, Wait};
 use labkit_text::{Language, Text, text};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::cluster::Usage;
@@ -43,13 +45,15 @@ const ID_WORDS_MAX: usize = 3;
 const STOP_WORDS: [&str; 9] = ["a", "an", "the", "and", "for", "in", "of", "to", "with"];
 
 /// A lab that is being drafted.
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub(crate) struct Bench {
     pub demonstration: Demonstration,
     pub cluster: Value,
     /// The objects that the cluster needs before the author's setup.
     pub add_ons: Vec<Value>,
     pub tasks: Vec<WrittenTask>,
+    /// The solution up to the task that is being drafted.
+    start: Rc<SharedStart>,
 }
 
 /// The parts of a task in `lab.yaml` that the draft adds to the demonstration.
@@ -70,9 +74,11 @@ pub(crate) struct Trial {
     solution: Vec<Vec<Step>>,
     /// The number of checks, including those that did not load.
     count: usize,
+    start: Rc<SharedStart>,
 }
 
 /// The end of a run.
+#[derive(Serialize, Deserialize)]
 pub(crate) struct Run {
     /// For each check that was tried, whether it has passed.
     pub passed: Vec<bool>,
@@ -95,7 +101,8 @@ impl Bench {
             });
         }
         let cluster = cluster::for_demonstration(demonstration.cluster.as_ref());
-        Bench { demonstration, cluster, add_ons: Vec::new(), tasks }
+        let start = Rc::new(SharedStart::new(Keep::Observation));
+        Bench { demonstration, cluster, add_ons: Vec::new(), tasks, start }
     }
 
     /// Gives the lab its own cluster. Returns a note if labkit does not know some of its images.
@@ -225,7 +232,7 @@ impl Bench {
                     let mut steps = steps_by_task(&lab.lab, &lab.solution.steps);
                     let solution = (0..=index).map(|task| steps.remove(&task).unwrap_or_default()).collect();
                     lab.lab.tasks.truncate(index + 1);
-                    return Ok(Trial { lab, index, solution, count: checks.len() });
+                    return Ok(Trial { lab, index, solution, count: checks.len(), start: bench.start });
                 }
                 Err(problems) => problems,
             };
@@ -320,7 +327,7 @@ impl Trial {
         let steps = self.solution();
         let mut commands = Vec::new();
         for (index, step) in steps.iter().enumerate().take(LEFT_OUT_MAX) {
-            if steps.len() == 1 || step.wait.is_some() {
+            if steps.len() == 1 || step.wait.is_some() || step.fast_forward.is_some() {
                 continue;
             }
             let others = [&steps[..index], &steps[index + 1..]].concat();
@@ -338,8 +345,14 @@ impl Trial {
         let wait = Step { wait: Some(Wait::For(SETTLING_TIME)), ..Step::default() };
         let steps = steps.into_iter().chain([wait]).map(|step| Step { task: Some(id.clone()), ..step });
         let submission = Submission { steps: earlier.chain(steps).collect(), ..self.lab.solution.clone() };
-        let GradedRun { report, observation, .. } =
-            Grading::of(&self.lab, &submission, &for_verdicts("draft", SEED)).run(Keep::Observation);
+        let options = for_verdicts("draft", SEED);
+        // Runs can share their start only if they have the same deadline.
+        let grading =
+            Grading { submission: &submission, ..Grading::of(&self.lab, &self.lab.solution, &options) };
+        self.start.grade(grading, self.index, |run| self.end_of(run))
+    }
+
+    fn end_of(&self, GradedRun { report, observation, .. }: GradedRun) -> Run {
         let has_passed = |number: usize| {
             let mut checks = report.tasks[self.index].checks.iter();
             checks.any(|check| check.id == tried_id(number) && check.verdict.is_good())

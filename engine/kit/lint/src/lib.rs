@@ -1,4 +1,4 @@
-//! Tests a lab with its own submissions, with `mutants` of its solution, and with `probes`. `free` lists the values of the
+//! Tests a lab with `own_runs` of its submissions, with `mutants` of its solution, and with `probes`. `free` lists the values of the
 //! solution that no check demands, and `silent_checks` the checks that no run has put to the test. `equivalents` sets aside
 //! the findings that the author has declared. `record` turns a live lab into one of the lab's own submissions, and
 //! [`own_submission`] has the rules for saving it. [`example`] does the same with a student's submission.
@@ -7,7 +7,7 @@
 //! test a course's translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
 //!
 //! `subject` is a task and its runs, and [`effect`] is what its solution achieves. Below them are `actions`, the kinds of
-//! steps; `seeds`, the seeds to grade on; `failures`, the summary of a failed run; and [`executor`], which runs the jobs.
+//! steps; `seeds`, the seeds to grade on; `failures`, the summary of a failed run; and `runs`, which grades many at once.
 //! `observed` finds the steps that change nothing. [`printing`] shows the results.
 //!
 //! Invariant: lint does not interpret a task's text. It reports what runs have shown, and the author decides what it means.
@@ -17,7 +17,6 @@ mod drill_selection;
 pub mod effect;
 mod equivalents;
 pub mod example;
-pub mod executor;
 mod failures;
 mod free;
 mod lint;
@@ -26,12 +25,14 @@ mod lint_languages;
 mod lint_numbers;
 mod mutants;
 mod observed;
+mod own_runs;
 pub mod own_submission;
 mod page_commands;
 mod pasted_share;
 pub mod printing;
 mod probes;
 mod record;
+mod runs;
 mod seeds;
 mod silent_checks;
 mod subject;

@@ -4,12 +4,11 @@
 use labkit_course::drills::{Catalogue, Cause, Drill, folder_of};
 use labkit_course::{LabFolder, Submission, load_lab};
 use labkit_notation::diagnostic::render_plain;
-use labkit_replay::{grade, trusted};
+use labkit_replay::{Keep, SharedStart, Workers, grade, trusted};
 use labkit_reports::report::Report;
 use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
 
-use crate::executor::{self, Executor};
 use crate::failures::failure_summary;
 use crate::lint::{LintResult, undeclared_deletions};
 use crate::subject::Subject;
@@ -33,7 +32,7 @@ pub fn lint_drills(
     catalogue: &Catalogue,
     causes: &[&str],
     drill_count: u32,
-    executor: Executor<'_>,
+    workers: Workers<'_>,
 ) -> LintResult {
     // The application is first tested without any cause.
     let mut all: Vec<Drill<'_>> = vec![catalogue.unnumbered(Vec::new())];
@@ -49,7 +48,7 @@ pub fn lint_drills(
         seeds: drill_count.into(),
         ..LintResult::default()
     };
-    for of_drill in executor::map(executor, &all, lint_drill) {
+    for of_drill in workers.map(&all, lint_drill) {
         result.runs += of_drill.runs;
         result.problems.extend(of_drill.problems);
         result.warnings.extend(of_drill.warnings);
@@ -82,7 +81,8 @@ pub fn lint_drill(drill: &Drill<'_>) -> LintResult {
     result.problems = outcomes.iter().flatten().map(named).collect();
     if result.problems.is_empty() && only_cause(drill).is_some() {
         let drawn = lab.with_variants_of(UNNUMBERED_SEED);
-        result.warnings = undeclared_deletions(&Subject::new(&drawn, 0)).iter().map(named).collect();
+        let start = SharedStart::new(Keep::Observation);
+        result.warnings = undeclared_deletions(&Subject::new(&drawn, 0, &start)).iter().map(named).collect();
     }
     result
 }

@@ -18,6 +18,7 @@ impl Grading<'_> {
         for check in script.lab.tasks.iter_mut().flat_map(|task| &mut task.checks) {
             check.shorten_default_windows();
         }
+        let script = Arc::new(script);
         let run = Run::on(cluster, script.run_settings());
         script.configure(&run);
         let mut report = empty(&script.lab, self.options.seed, &self.options.submission);

@@ -3,19 +3,21 @@
 //!
 //! The judge looks ahead in another world, so the student's cluster and its date stay as they are. A copy of the cluster is
 //! quick, but forgets what is in memory, so it can only confirm that a state lasts. Any other verdict comes from a replay
-//! of the work, which is exact, and costs more the longer the work is.
+//! of the work, which is exact, and costs more the longer the work is. An author's tools use a copy of the whole process
+//! in place of that replay.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
-use labkit_checks::{Check, Judgement, Task, judge_at_rest, judge_now, last_in_copy};
+use labkit_checks::{Check, Judgement, Task, Watches, judge_at_rest, judge_now, last_in_copy, verdicts};
 use labkit_cluster::Cluster;
 use labkit_reports::report::CheckReport;
 use labkit_run::state::Run;
 use labkit_sim::World;
 
 use crate::replay::{Replay, Script};
+use crate::workers;
 
 /// A task with its final verdicts.
 #[derive(Debug, Clone)]
@@ -60,11 +62,31 @@ fn undecided<'a>(task: &'a Task, present: &'a [Judgement]) -> Vec<(&'a Check, &'
 /// Returns the final verdicts of the current task of `run`, or `None` if labkit has failed to look ahead.
 pub async fn look_ahead(run: &Arc<Run>, end_of_task: EndOfTask) -> Option<Vec<Judgement>> {
     let task = &end_of_task.script.lab.tasks[end_of_task.earlier.len()];
-    if !is_unfinished(run, task, &end_of_task.present)
-        && is_confirmed_by_copy(run, task, &end_of_task.present).await
+    if let Some(checks) = checks_for_copy(run, task, &end_of_task.present).await
+        && is_confirmed_by_copy(run, checks).await
     {
         return Some(end_of_task.present);
     }
+    look_ahead_in_replay(run, end_of_task).await
+}
+
+/// Leaves the cluster alone in a copy of this process. Returns `None` if there can be no copy, or if it runs into a bug.
+pub(crate) async fn look_ahead_in_worker(
+    run: &Arc<Run>,
+    task: &Task,
+    watches: &Watches,
+    present: &[Judgement],
+) -> Option<Vec<CheckReport>> {
+    let at_rest = async {
+        let world = run.cluster.world();
+        let known_bugs = world.bugs().len();
+        let judged = judge_at_rest(run, task, watches, present.to_vec()).await;
+        (world.bugs().len() == known_bugs).then(|| verdicts(task, judged, run.audience()))
+    };
+    workers::await_in_worker(at_rest).await.flatten()
+}
+
+pub(crate) async fn look_ahead_in_replay(run: &Arc<Run>, end_of_task: EndOfTask) -> Option<Vec<Judgement>> {
     let world = run.cluster.world();
     let now = run.now();
     let has_diverged = run.divergence().is_some();
@@ -72,18 +94,26 @@ pub async fn look_ahead(run: &Arc<Run>, end_of_task: EndOfTask) -> Option<Vec<Ju
     world.aside(world.seed().0, in_replay).await.flatten()
 }
 
-/// Whether all undecided checks hold in a copy of the cluster, and keep holding.
-async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]) -> bool {
+/// Returns the undecided checks, if a copy of the cluster can confirm all of them.
+pub(crate) async fn checks_for_copy(
+    run: &Arc<Run>,
+    task: &Task,
+    present: &[Judgement],
+) -> Option<Vec<Check>> {
+    if is_unfinished(run, task, present) {
+        return None;
+    }
     let mut checks = Vec::new();
     for (check, _) in undecided(task, present) {
         // A copy cannot tell the student's objects from those of the lab.
-        let Some(check) = check.with_objects_of(run).await else { return false };
-        checks.push(check);
+        checks.push(check.with_objects_of(run).await?);
     }
     // A copy has neither the faults nor the history of its original.
-    if run.has_active_fault() || !checks.iter().all(Check::is_visible_in_copy) {
-        return false;
-    }
+    (!run.has_active_fault() && checks.iter().all(Check::is_visible_in_copy)).then_some(checks)
+}
+
+/// Whether these checks hold in a copy of the cluster, and keep holding.
+pub(crate) async fn is_confirmed_by_copy(run: &Arc<Run>, checks: Vec<Check>) -> bool {
     let Some(image) = run.simulation().image() else { return false };
     let in_copy = move |world: World| async move {
         let cluster = Cluster::boot_copy(&world, &image).await;

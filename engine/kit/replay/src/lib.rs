@@ -3,7 +3,8 @@
 //! - `player`: when each step runs. `judge`: the final verdicts of a task. `setup`: how a lab and a task begin.
 //! - `replay`: plays work in a new cluster. `sources`: the tasks that need only a program's source.
 //! - `grade`: a whole graded run, with its `options`, its `report`, and what `graded_run` keeps of it.
-//!   `earlier_runs`: the points of an exam in which the student has gone back.
+//!   `playthrough`: its tasks, one at a time. `earlier_runs`: the points of an exam in which the student has gone back.
+//! - `start`: plays the common start of many runs once. `workers`: the copies of this process that finish them.
 //! - `in_place`: a graded run on a real cluster. `rehearsal`: the requests of a lab's own steps.
 //! - `webhooks`, `undated`: give a replay what the live lab took from outside.
 //! - [`hidden_setup`]: keeps the puzzles of open tasks out of what a student sees.
@@ -24,14 +25,17 @@ mod observation;
 mod options;
 mod places;
 mod player;
+mod playthrough;
 mod rehearsal;
 mod replay;
 pub mod report;
 mod setup;
 mod sources;
+mod start;
 mod undated;
 mod webhooks;
 mod work_summary;
+mod workers;
 
 pub use grade::{Grading, grade};
 pub use graded_run::{GradedRun, Keep, RunHistory};
@@ -43,6 +47,8 @@ pub use player::{Cue, Player, TaskWork};
 pub use rehearsal::{Rehearsal, RehearsedStep, StepPlace, rehearse};
 pub use replay::{Script, steps_by_task};
 pub use setup::{begin_task, boot_at, run_setup, run_task_setup};
+pub use start::SharedStart;
 pub use undated::ScheduledJob;
 pub use webhooks::{RecordedAnswer, WebhookLog};
 pub use work_summary::{answer_text, summarize_work, written_answers};
+pub use workers::Workers;

@@ -5,6 +5,7 @@
 //! each other, and the first pause before a task's steps makes up for the delay.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_course::{AnswerTime, PlayedTask};
@@ -15,7 +16,7 @@ use labkit_steps::{Step, await_deletion};
 const SETUP_DELAY_MAX: Duration = Duration::from_secs(2);
 
 /// The work in one task.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct TaskWork {
     /// Their times count from the start of the task.
     pub steps: Vec<Step>,
@@ -47,9 +48,9 @@ struct TimedCue {
 }
 
 /// Gives the cues for some work, each at its time.
-pub struct Player<'a> {
-    run: &'a Run,
-    work: &'a [TaskWork],
+pub struct Player {
+    run: Arc<Run>,
+    work: Vec<TaskWork>,
     task: usize,
     /// The remaining cues of the task.
     cues: VecDeque<TimedCue>,
@@ -62,12 +63,12 @@ pub struct Player<'a> {
     delay: Duration,
 }
 
-impl<'a> Player<'a> {
+impl Player {
     /// `task_began` is the time at which the first task of the work has begun.
-    pub fn new(run: &'a Run, work: &'a [TaskWork], task_began: Duration) -> Player<'a> {
+    pub fn new(run: &Arc<Run>, work: Vec<TaskWork>, task_began: Duration) -> Player {
         let cues = work.first().map_or_else(VecDeque::new, |first| cues_of(first, 0));
         Player {
-            run,
+            run: run.clone(),
             work,
             task: 0,
             cues,
@@ -75,6 +76,15 @@ impl<'a> Player<'a> {
             previous_at: task_began,
             task_began,
             delay: Duration::ZERO,
+        }
+    }
+
+    /// Goes on with other work, which must have the same tasks before the one that is about to begin.
+    pub(crate) fn replace_work(&mut self, work: Vec<TaskWork>) {
+        if self.previous.is_none() {
+            *self = Player::new(&self.run, work, self.task_began);
+        } else {
+            self.work = work;
         }
     }
 
@@ -132,7 +142,7 @@ impl<'a> Player<'a> {
         if let Some(Cue::Step { step: previous, .. }) = &self.previous
             && previous.at == step.at
         {
-            await_deletion(self.run, previous, step).await;
+            await_deletion(&self.run, previous, step).await;
         }
         let next = self.cues.iter().find(|next| !matches!(next.cue, Cue::Answer(_) | Cue::Idle))?.at?;
         // A task can end while time is being skipped. A jump that suspends the machines also sets the date, so it stays whole.

@@ -35,14 +35,16 @@ pub struct Script {
 }
 
 /// A script that is being played.
-pub(crate) struct Replay<'a> {
-    script: &'a Script,
-    run: &'a Arc<Run>,
-    player: Player<'a>,
+pub(crate) struct Replay {
+    pub script: Arc<Script>,
+    pub run: Arc<Run>,
+    player: Player,
     webhooks: Arc<SubmittedWebhooks>,
     work_ahead: WorkAhead,
     /// The index of the current task.
     task: usize,
+    /// The task whose setup has run, until it begins.
+    set_up: Option<usize>,
     /// The watches of the current task.
     pub watches: Watches,
     /// The failures of later tasks' setups, which the student's work may have caused.
@@ -129,38 +131,56 @@ impl Script {
     }
 }
 
-impl<'a> Replay<'a> {
-    /// Runs the lab's setup, whose failures are `bugs`, and begins the first task.
-    pub async fn begin(script: &'a Script, run: &'a Arc<Run>, bugs: &mut Vec<String>) -> Replay<'a> {
+impl Replay {
+    /// Runs the setups of the lab and of its first task, whose failures are `bugs`.
+    pub async fn begin(script: &Arc<Script>, run: &Arc<Run>, bugs: &mut Vec<String>) -> Replay {
         run_setup(run, &script.lab, bugs).await;
         let world = run.cluster.world();
         let played = script.submission.played.as_ref().map_or(&[][..], |played| &played.tasks);
         let webhooks = Arc::new(SubmittedWebhooks::of(played, world.clock().clone()));
         world.set_outside(webhooks.clone());
-        let mut replay = Replay {
-            script,
-            run,
-            player: Player::new(run, &script.tasks, run.now()),
+        Replay {
+            script: script.clone(),
+            run: run.clone(),
+            player: Player::new(run, script.tasks.clone(), run.now()),
             webhooks,
             work_ahead: WorkAhead::default(),
             task: 0,
+            set_up: (!script.tasks.is_empty()).then_some(0),
             watches: Watches::new(),
             setup_failures: Vec::new(),
-        };
-        if !script.tasks.is_empty() {
-            replay.open(0);
         }
-        replay
     }
 
-    /// Plays up to the end of the next task, and returns its index. Calls `after_step` after each step.
+    /// Goes on with another script, which must have the same start for the task that is set up.
+    pub fn replace_script(&mut self, script: Arc<Script>) {
+        self.player.replace_work(script.tasks.clone());
+        self.script = script;
+    }
+
+    /// Plays until the next task is set up, and returns its index. Calls `after_step` after each step.
+    pub async fn set_up_task(&mut self, after_step: &mut (dyn FnMut() + Send)) -> Option<usize> {
+        if self.set_up.is_none() {
+            self.set_up = self.follow_cues(after_step).await;
+        }
+        self.set_up
+    }
+
+    /// Like [`Replay::set_up_task`], but up to the end of that task.
     pub async fn play_task(&mut self, after_step: &mut (dyn FnMut() + Send)) -> Option<usize> {
-        let run = self.run;
+        let index = self.set_up_task(after_step).await?;
+        self.open(index);
+        self.follow_cues(after_step).await
+    }
+
+    /// Plays until a task is set up or has ended, and returns its index.
+    async fn follow_cues(&mut self, after_step: &mut (dyn FnMut() + Send)) -> Option<usize> {
+        let run = &self.run.clone();
         loop {
             match self.player.next_cue().await? {
                 Cue::Open(index) => {
                     self.setup_failures.extend(run_task_setup(run, &self.script.lab, index).await);
-                    self.open(index);
+                    return Some(index);
                 }
                 Cue::Step { step, timeout } => {
                     let templates = Templates::of_submission(run);
@@ -202,19 +222,20 @@ impl<'a> Replay<'a> {
 
     /// Begins a task whose setup has run.
     fn open(&mut self, index: usize) {
-        let Script { lab, submission, options, .. } = self.script;
+        let Script { lab, submission, options, .. } = &*self.script;
         self.task = index;
+        self.set_up = None;
         self.webhooks.begin_task(index);
         if first_task_of_sources(lab, submission, options) == Some(index) {
             self.run.trials.stop_starting_programs();
         }
         let work_ahead = std::mem::take(&mut self.work_ahead);
-        self.watches = begin_task(self.run, &lab.tasks[index], work_ahead, Duration::MAX);
+        self.watches = begin_task(&self.run, &lab.tasks[index], work_ahead, Duration::MAX);
     }
 
     /// Waits for the faults of a task that was not recorded, and gives the answers that no step has given.
     async fn end(&self, index: usize) {
-        let run = self.run;
+        let run = &self.run;
         let task = &self.script.lab.tasks[index];
         if self.script.tasks[index].played.is_none() {
             task.await_schedule(run).await;
@@ -230,7 +251,7 @@ impl<'a> Replay<'a> {
 
     /// Gives the submission's answer to a question, unless the run has one.
     async fn give_answer(&self, question: &str) {
-        let run = self.run;
+        let run = &self.run;
         if let Some(answer) = self.script.submission.answers.get(question)
             && run.answered(question).is_none()
         {
@@ -243,10 +264,10 @@ impl<'a> Replay<'a> {
     /// Keeps the verdicts that the current task has without the wait that follows.
     fn watch_wait(&mut self) {
         let task = &self.script.lab.tasks[self.task];
-        let mut watches = watch_events(self.run, task);
+        let mut watches = watch_events(&self.run, task);
         // A lab that shows verdicts has told the student when an answer has come true.
         if self.script.tasks[self.task].played.is_none() || self.script.was_exam() {
-            watches.extend(watch_answers(self.run, task));
+            watches.extend(watch_answers(&self.run, task));
         }
         // Work ahead of the task has its verdict already.
         watches.append(&mut self.watches);

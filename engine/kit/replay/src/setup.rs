@@ -8,6 +8,7 @@ use jiff::Timestamp;
 use labkit_checks::{Check, Task, Watches, WorkAhead, begin_checks};
 use labkit_cluster::{BootError, Cluster, ClusterSpec, Gaps};
 use labkit_course::Lab;
+use labkit_notation::objects::ObjectRef;
 use labkit_run::state::Run;
 use labkit_sim::World;
 use labkit_steps::faults::schedule::schedule_faults;
@@ -19,6 +20,23 @@ const START_SECONDS: Range<i64> = 31_536_000..7_258_118_400;
 
 /// The longest boot that a replay waits for.
 const BOOT_MAX: Duration = Duration::from_secs(300);
+
+/// What a run follows from its setup on, because a check of any task may ask for it.
+#[derive(PartialEq)]
+pub(crate) struct Followed {
+    events: Vec<ObjectRef>,
+    key_prefixes: Vec<String>,
+}
+
+impl Followed {
+    pub fn of(lab: &Lab) -> Followed {
+        let forms = lab.answer_ids().into_iter().filter_map(|id| lab.answer_form(id));
+        Followed {
+            events: lab.checks().flat_map(Check::events).collect(),
+            key_prefixes: forms.filter_map(|form| form.followed_prefix()).collect(),
+        }
+    }
+}
 
 /// Boots a cluster at the date of a live lab. A live lab also opens its ports, so this also waits until `boot` has passed.
 pub async fn boot_at(
@@ -43,13 +61,11 @@ pub async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
     // The recorder needs the bodies of external requests, and so do checks, which ignore dry runs.
     run.cluster.world().trace().keep_bodies();
     run.begin_task();
-    let events: Vec<_> = lab.checks().flat_map(Check::events).collect();
+    let Followed { events, key_prefixes } = Followed::of(lab);
     if !events.is_empty() {
         run.keep_events(events);
     }
-    let prefixes =
-        lab.answer_ids().into_iter().filter_map(|id| lab.answer_form(id)?.followed_prefix()).collect();
-    run.object_names.follow(&*run.cluster, prefixes);
+    run.object_names.follow(&*run.cluster, key_prefixes);
     for (index, step) in lab.setup.iter().enumerate() {
         if let Err(error) = Gaps::silent().collect(run_step(run, step, Templates::Evaluated, None)).await {
             bugs.push(format!("setup step {}: {}: {}", index + 1, step.verb_name(), error.en));

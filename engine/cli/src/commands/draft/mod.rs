@@ -122,7 +122,7 @@ fn write(
     folder: &Path,
     earlier: &LabFiles,
 ) -> Result<LabFiles, Failure> {
-    let progress = Progress::spinning(screen);
+    let progress = Progress::spinning(screen).without_thread();
     progress.set_message(text!("writing the goals and trying them"));
     let drafted = draft(demonstration).map_err(|error| match error {
         DraftError::Files(problems) => Failure::diagnostics(problems),

@@ -1,23 +1,19 @@
-//! `labkit lint`: tests labs. `selection` loads the labs and drills that the arguments name, and `cached` keeps their
-//! results.
+//! `labkit lint`: tests labs. `selection` loads the labs and drills that the arguments name.
 
-mod cached;
 mod selection;
 
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
 
 use clap::Args;
 use labkit_course::{Submission, drills, files_below};
 use labkit_files::{Cache, CacheEntry};
-use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::printing::{FreeListing, print_results};
-use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
+use labkit_lint::{LintOptions, LintResult, SandboxedReplay, lint_drills, lint_with};
 use labkit_local::course_files::course_lock::{self, OnChange};
 use labkit_local::course_files::{FolderFiles, SelectedLab, lab_lock, require_submissions};
 use labkit_notation::document::{decode_leniently, encoding_notice};
-use labkit_replay::GradeOptions;
+use labkit_replay::{GradeOptions, Workers};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;
 use labkit_text::{Text, text};
@@ -94,7 +90,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     let catalogues = catalogues(global, arguments)?;
     require_submissions(labs.iter().map(|found| &found.folder), |_| true)?;
     labs.iter().for_each(|lab| name_guessed_encodings(screen, lab));
-    let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
+    let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64).without_thread();
     let cache = cache::open();
     let mut results = lint_labs(screen, &labs, arguments.thoroughness(), &cache, &progress);
     for selected in &catalogues {
@@ -121,19 +117,35 @@ fn lint_labs(
     cache: &Cache,
     progress: &Progress,
 ) -> Vec<LintResult> {
-    let entries = parallel::map(labs.iter(), |lab| cache.entry(&("lint", &lab.folder, thoroughness)));
-    let found: Vec<Option<LintResult>> = entries.iter().map(cached::read).collect();
+    let entries: Vec<_> = labs.iter().map(|lab| cache.entry(&("lint", &lab.folder, thoroughness))).collect();
+    let found: Vec<Option<LintResult>> = entries.iter().map(cache::read).collect();
     let missing: Vec<usize> = (0..labs.len()).filter(|index| found[*index].is_none()).collect();
-    progress.set_position((labs.len() - missing.len()) as u64);
-    let lint = |index: usize, executor: Executor<'_>| {
-        lint_lab(screen, &labs[index], thoroughness, &entries[index], executor, progress)
+    let cached_count = labs.len() - missing.len();
+    progress.set_position(cached_count as u64);
+    let name = |index: &usize| labs[*index].folder.name();
+    let lint = |index: &usize, workers: usize, progress: &dyn Fn(Text)| {
+        lint_lab(screen, &labs[*index], thoroughness, &entries[*index], workers, progress)
     };
     // Many labs keep the cores busy with one lab each. A few labs share them run by run.
-    let tested: Vec<LintResult> = if missing.len() > 2 * parallel::cores() {
-        parallel::map(missing.into_iter(), |index| lint(index, &in_order))
+    let cores = parallel::cores();
+    let mut tested = Vec::new();
+    if missing.len() > 2 * cores {
+        let workers = Workers {
+            count: cores,
+            progress: &|done, _| progress.set_position((cached_count + done) as u64),
+        };
+        let announce = |index: &usize| progress.set_message(name(index));
+        let work = |index: &usize| lint(index, 1, &|_| {});
+        tested = workers.map_prepared(&missing, announce, work);
     } else {
-        missing.into_iter().map(|index| lint(index, &on_all_cores)).collect()
-    };
+        for index in &missing {
+            progress.set_message(name(index));
+            let report =
+                |stage: Text| progress.set_detail(stage.map(|stage| format!("{}: {stage}", name(index))));
+            tested.push(lint(index, cores, &report));
+            progress.step();
+        }
+    }
     let mut tested = tested.into_iter();
     found.into_iter().filter_map(|result| result.or_else(|| tested.next())).collect()
 }
@@ -142,7 +154,7 @@ fn lint_labs(
 fn lint_catalogue(selected: &SelectedDrills, seeds: u64, cache: &Cache, progress: &Progress) -> LintResult {
     let SelectedDrills { catalogue, cause } = selected;
     let entry = cache.entry(&("lint of drills", catalogue, cause, seeds));
-    if let Some(result) = cached::read(&entry) {
+    if let Some(result) = cache::read(&entry) {
         return result;
     }
     progress.set_message(drills::FOLDER);
@@ -150,11 +162,12 @@ fn lint_catalogue(selected: &SelectedDrills, seeds: u64, cache: &Cache, progress
         Some(cause) => (vec![cause.as_str()], 0),
         None => (catalogue.causes.keys().map(String::as_str).collect(), seeds),
     };
-    let executor = reporting(&on_all_cores, |done, count| {
+    let report = |done: usize, count: usize| {
         progress.set_detail(text!("{stage}: {done} of {count}", stage = drills::FOLDER));
-    });
-    let result = lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), &executor);
-    cached::write(&entry, &result);
+    };
+    let workers = Workers { count: parallel::cores(), progress: &report };
+    let result = lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), workers);
+    cache::write(&entry, &result);
     result
 }
 
@@ -179,21 +192,20 @@ fn lint_lab(
     found: &SelectedLab,
     thoroughness: Thoroughness,
     entry: &CacheEntry,
-    executor: Executor<'_>,
-    progress: &Progress,
+    workers: usize,
+    progress: &dyn Fn(Text),
 ) -> LintResult {
     let lab = &found.folder;
-    progress.set_message(lab.name());
-    let replayer = OnceLock::new();
-    let in_sandbox = |submission: &Submission, options: &GradeOptions| {
-        let replayer = replayer.get_or_init(|| replayer_of_examples(screen, found));
-        let replayer = replayer.as_ref().map_err(|failure| failure.message.clone())?;
-        replayer.report(submission, options).map_err(|failure| failure.message)
-    };
-    let report = |stage: Text| progress.set_detail(stage.map(|stage| format!("{}: {stage}", lab.name())));
+    let replayer = (!lab.untrusted.is_empty()).then(|| replayer_of_examples(screen, found));
+    let in_sandbox = replayer.as_ref().map(|replayer| {
+        move |submission: &Submission, options: &GradeOptions| {
+            let replayer = replayer.as_ref().map_err(|failure| failure.message.clone())?;
+            replayer.report(submission, options).map_err(|failure| failure.message)
+        }
+    });
+    let sandbox = in_sandbox.as_ref().map(|replay| replay as SandboxedReplay<'_>);
     let Thoroughness { seeds, mutants, probes } = thoroughness;
-    let options =
-        LintOptions { seeds, mutants, probes, executor, progress: &report, sandbox: Some(&in_sandbox) };
+    let options = LintOptions { seeds, mutants, probes, workers, progress, sandbox };
     let mut result = lint_with(lab, options);
     if !lab.is_referred()
         && let Some(pasted) = labkit_sim::run(Pace::Virtual, 1, |world| paste(world, lab))
@@ -205,10 +217,9 @@ fn lint_lab(
         }
         result.warnings.extend(labkit_sim::run(Pace::Virtual, 1, |world| follow_text(world, lab)));
     }
-    if replayer.get().is_none() {
-        cached::write(entry, &result);
+    if replayer.is_none() {
+        cache::write(entry, &result);
     }
-    progress.step();
     result
 }
 
@@ -219,9 +230,6 @@ fn compare_with_clusters(screen: &Screen, global: &Global, arguments: &LintArgum
     let clusters = arguments.build.with_contexts(&arguments.cluster);
     real_cluster::prepare(&clusters)?;
     let interrupted = install_interrupt_flag()?;
-    let on_all_clusters = |count: usize, job: &(dyn Fn(usize) + Sync)| {
-        parallel::map_on(clusters.contexts.len(), 0..count, job);
-    };
     let mut comparisons = Vec::new();
     for found in &labs {
         // In a course, one command serves the labs that have an image.
@@ -231,10 +239,11 @@ fn compare_with_clusters(screen: &Screen, global: &Global, arguments: &LintArgum
         let progress = Progress::spinning(screen);
         progress.set_message(found.folder.name());
         let notify = |notice| progress.suspend(|| screen.print_error(notice));
-        let executor = reporting(&on_all_clusters, |done, count| {
+        let report = |done: usize, count: usize| {
             progress.set_detail(text!("{stage}: {done} of {count}", stage = found.folder.name()));
-        });
-        let comparison = LabOnClusters::new(found, &clusters, &interrupted, &notify)?.compare(&executor);
+        };
+        let on_clusters = LabOnClusters::new(found, &clusters, &interrupted, &notify)?;
+        let comparison = on_clusters.compare(clusters.contexts.len(), &report);
         if interrupted.load(Ordering::Relaxed) {
             return Err(Failure::failed(text!("interrupted")));
         }
@@ -267,10 +276,6 @@ fn record_version(
         screen.print_prose(text!("Wrote {list}", list = path.display()));
     }
     Ok(())
-}
-
-fn on_all_cores(count: usize, job: &(dyn Fn(usize) + Sync)) {
-    parallel::map(0..count, job);
 }
 
 /// Loading a lab refuses to guess the encoding of its files, except for manifests and programs.

@@ -8,7 +8,7 @@ use crate::effect::{Change, is_same, written};
 use crate::subject::{Outcome, Subject};
 
 pub(super) struct Baseline<'a> {
-    subject: &'a Subject<'a>,
+    pub subject: &'a Subject<'a>,
     /// The solution's steps that stay beside the resulting objects.
     kept: Vec<Step>,
     /// The index of the objects among the kept steps.
@@ -31,7 +31,7 @@ impl<'a> Baseline<'a> {
         choices.dedup();
         choices.into_iter().find_map(|(kept, position)| {
             let mut baseline = Baseline { subject, kept, position, outcome: subject.solved.clone() };
-            baseline.outcome = baseline.grade_task(|change| Some(&change.after));
+            baseline.outcome = subject.grade_in(subject.lab, baseline.steps(|change| Some(&change.after)));
             (baseline.outcome.points() >= subject.solved.points()).then_some(baseline)
         })
     }
@@ -42,8 +42,9 @@ impl<'a> Baseline<'a> {
 
     /// Whether the task keeps its points with another manifest for one change. `None` leaves the change out.
     pub fn accepts(&self, edited: &Change, manifest: Option<&Value>) -> bool {
-        let outcome = self
-            .grade_task(|change| if std::ptr::eq(change, edited) { manifest } else { Some(&change.after) });
+        let steps =
+            self.steps(|change| if std::ptr::eq(change, edited) { manifest } else { Some(&change.after) });
+        let outcome = self.subject.grade_once(steps);
         // A kept step can set the field again.
         let result = |outcome: &Outcome| {
             outcome.stored.iter().find(|object| is_same(object, edited.object())).and_then(written)
@@ -51,9 +52,9 @@ impl<'a> Baseline<'a> {
         outcome.points() >= self.outcome.points() && result(&outcome) != result(&self.outcome)
     }
 
-    fn grade_task<'m>(&'m self, manifest: impl Fn(&'m Change) -> Option<&'m Value>) -> Outcome {
+    fn steps<'m>(&'m self, manifest: impl Fn(&'m Change) -> Option<&'m Value>) -> Vec<Step> {
         let mut steps = self.kept.clone();
         steps.splice(self.position..self.position, self.subject.effect.steps(manifest));
-        self.subject.grade_in(self.subject.lab, steps)
+        steps
     }
 }

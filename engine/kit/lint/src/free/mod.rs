@@ -19,12 +19,12 @@ mod summary;
 mod validation;
 mod vocabulary;
 
+use labkit_replay::Workers;
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::actions::may_write;
 use crate::effect::kubectl_name;
-use crate::executor::Executor;
 use crate::subject::Subject;
 use baseline::Baseline;
 pub(crate) use summary::FREE_LINES_MAX;
@@ -41,7 +41,6 @@ pub struct FreeValue {
     /// `.spec.template.spec.containers[name=web].image`. It is empty for the whole object.
     pub path: String,
     /// The end of the path that is enough to find the field: `image`.
-    #[serde(skip)]
     pub short_path: String,
     pub may: Freedom,
     /// The other value that was tried, unless it is made up.
@@ -76,7 +75,7 @@ pub enum Weight {
 }
 
 /// The result of searching one task for free values.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Exploration {
     /// Whether the resulting objects alone earn the task. If not, no value was tried.
     pub is_covered: bool,
@@ -87,7 +86,7 @@ pub(crate) struct Exploration {
 }
 
 /// Edits the objects of a task's solution, and returns the edits that cost no points.
-pub(crate) fn explore(subject: &Subject<'_>, executor: Executor<'_>) -> Exploration {
+pub(crate) fn explore(subject: &Subject<'_>, workers: Workers<'_>) -> Exploration {
     let task = &subject.task.id;
     let changes = &subject.effect.changes;
     if changes.is_empty() || !subject.steps.iter().any(may_write) {
@@ -111,7 +110,7 @@ pub(crate) fn explore(subject: &Subject<'_>, executor: Executor<'_>) -> Explorat
     if edits.len() == 1 && subject.skipped.points() < subject.solved.points() {
         edits = edits.remove(0).otherwise;
     }
-    let mut found = search::run(&baseline, edits, executor);
+    let mut found = search::run(&baseline, edits, workers);
     found.free.sort_by(|one, other| (one.change, &one.place).cmp(&(other.change, &other.place)));
     let free = found.free.into_iter().map(|edit| FreeValue {
         task: task.clone(),

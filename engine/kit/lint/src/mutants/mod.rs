@@ -10,13 +10,14 @@ mod steps;
 use std::collections::BTreeSet;
 
 use labkit_course::{LabFolder, Submission};
-use labkit_replay::{for_verdicts, grade, steps_by_task};
+use labkit_replay::{Workers, for_verdicts, steps_by_task};
+use labkit_reports::report::Report;
 use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::actions::{runs_kubectl, writes_to_api};
-use crate::executor::{self, Executor};
+use crate::runs::{Run, grade_all};
 use crate::seeds::draws;
 
 /// A solution with one mistake.
@@ -55,7 +56,7 @@ pub struct Survivor {
     pub because: Option<Text>,
 }
 
-/// The results of grading one or more mutants.
+/// The results of grading the mutants.
 #[derive(Debug, Default)]
 pub(crate) struct MutantResults {
     pub mutants: u64,
@@ -90,7 +91,7 @@ pub(crate) fn try_all(
     lab: &LabFolder,
     covered: &BTreeSet<usize>,
     seeds: u64,
-    executor: Executor<'_>,
+    workers: Workers<'_>,
 ) -> MutantResults {
     let steps = &lab.solution.steps;
     let by_task = steps_by_task(&lab.lab, steps);
@@ -111,11 +112,27 @@ pub(crate) fn try_all(
     let (of_programs, note) = programs::first_few(programs::generate(&lab.solution));
     mutants.extend(of_programs);
     all.not_tried.extend(note.into_iter().chain(untouched_steps(steps)));
-    for results in executor::map(executor, &mutants, |mutant| try_one(lab, mutant, seeds)) {
-        all.mutants += 1;
-        all.runs += results.runs;
-        all.survivors.extend(results.survivors);
-        all.failed.extend(results.failed);
+    // If a mistake gets full marks on one seed, some students would get away with it.
+    let seeds_by_mutant: Vec<Vec<u64>> = mutants.iter().map(|mutant| seeds_of(lab, mutant, seeds)).collect();
+    let mut runs = Vec::new();
+    for (Mutant { submission, .. }, seeds) in mutants.iter().zip(&seeds_by_mutant) {
+        runs.extend(seeds.iter().map(|seed| Run { submission, options: for_verdicts("mutant", *seed) }));
+    }
+    all.mutants = mutants.len() as u64;
+    all.runs = runs.len() as u64;
+    let summarize = |_, report: Report| (report.points >= report.points_max, report.failed());
+    let mut summaries = grade_all(lab, &runs, workers, summarize).into_iter();
+    for (Mutant { id, what, .. }, seeds) in mutants.into_iter().zip(seeds_by_mutant) {
+        let mut with_full_marks = Vec::new();
+        for (seed, (has_full_marks, failed)) in seeds.into_iter().zip(&mut summaries) {
+            all.failed.extend(failed);
+            if has_full_marks {
+                with_full_marks.push(seed);
+            }
+        }
+        if !with_full_marks.is_empty() {
+            all.survivors.push(Survivor { mutant: id, what, seeds: with_full_marks, because: None });
+        }
     }
     all
 }
@@ -125,28 +142,14 @@ fn is_cordon_before_drain(steps: &[Step]) -> bool {
     runs_kubectl(&steps[0], &["cordon"]) && steps.get(1).is_some_and(|next| runs_kubectl(next, &["drain"]))
 }
 
-/// Grades a mutant on several seeds: if a mistake gets full marks on one seed, some students would get away with it.
-fn try_one(lab: &LabFolder, mutant: &Mutant, seeds: u64) -> MutantResults {
+/// Returns at most `count` seeds on which to grade a mutant.
+fn seeds_of(lab: &LabFolder, mutant: &Mutant, count: u64) -> Vec<u64> {
     let is_independent_of_seed = matches!(mutant.place, Place::Program) && lab.lab.variants.is_empty();
-    let seeds = if is_independent_of_seed { 1 } else { seeds };
-    let mut results = MutantResults::default();
-    let mut with_full_marks = Vec::new();
+    let count = if is_independent_of_seed { 1 } else { count };
     // A mistake in a step with `only` does not exist on every seed.
     let affected = draws(lab)
         .filter(|(_, drawn)| mutant.submission.with_variants(drawn) != lab.solution.with_variants(drawn));
-    for (seed, _) in affected.take(seeds as usize) {
-        let report = grade(lab, &mutant.submission, &for_verdicts("mutant", seed));
-        results.runs += 1;
-        results.failed.extend(report.failed());
-        if report.points >= report.points_max {
-            with_full_marks.push(seed);
-        }
-    }
-    if !with_full_marks.is_empty() {
-        let Mutant { id, what, .. } = mutant.clone();
-        results.survivors.push(Survivor { mutant: id, what, seeds: with_full_marks, because: None });
-    }
-    results
+    affected.map(|(seed, _)| seed).take(count as usize).collect()
 }
 
 /// Returns a note if the solution has commands whose text gets no mutants.

@@ -19,22 +19,14 @@ mod shortcuts;
 mod tests;
 mod variations;
 
-use crate::executor::{self, Executor};
+use labkit_replay::Workers;
+
 use crate::subject::Subject;
 
-/// Runs all probes. Each subject collects its findings.
-pub(crate) fn run(subjects: &[Subject<'_>], executor: Executor<'_>) {
-    // Pauses come first, because they take longest.
-    let kinds: [fn(&Subject<'_>); 2] = [pause::probe, probe_work];
-    let jobs: Vec<_> =
-        kinds.iter().flat_map(|probe| subjects.iter().map(move |subject| (probe, subject))).collect();
-    executor::map(executor, &jobs, |(probe, subject)| probe(subject));
-}
-
-/// Runs the probes that compare their outcome with that of the solution, and with that of no work.
-fn probe_work(subject: &Subject<'_>) {
-    fakes::probe(subject);
-    shortcuts::probe(subject);
-    guesses::probe(subject);
-    variations::probe(subject);
+/// Runs all probes. The subject collects their findings.
+pub(crate) fn run(subject: &Subject<'_>, workers: Workers<'_>) {
+    // The pause comes first, because it takes longest.
+    let probes: [fn(&Subject<'_>); _] =
+        [pause::probe, fakes::probe, shortcuts::probe, guesses::probe, variations::probe];
+    subject.map(workers, &probes, |probe| probe(subject));
 }

@@ -4,14 +4,14 @@
 use std::time::Duration;
 
 use labkit_notation::duration::SkippedTime;
-use labkit_replay::{for_verdicts, grade};
+use labkit_replay::{Grading, for_verdicts, grade};
 use labkit_steps::Step;
 use labkit_text::text;
 
 use crate::actions::only_waits;
 use crate::failures::failure_summary;
 use crate::seeds::SEED;
-use crate::subject::{Finding, Subject, joined, solution_by_task};
+use crate::subject::{Finding, Subject, deadline, joined, solution_by_task};
 
 const PAUSE: Duration = Duration::from_secs(2 * 3600);
 
@@ -41,13 +41,15 @@ pub(super) fn probe(subject: &Subject<'_>) {
     if let Some(played) = submission.played.as_mut().and_then(|played| played.tasks.get_mut(index)) {
         played.lasted.0 += PAUSE;
     }
-    let report = grade(lab, &submission, &for_verdicts("pause", SEED));
+    let options = for_verdicts("pause", SEED);
+    let grading = Grading { until: deadline(lab), ..Grading::of(lab, &submission, &options) };
+    let report = subject.start.finish(grading).report;
     let finding = (report.points < report.points_max).then(|| {
-        let failed = failure_summary(&report);
+        let failed = failure_summary(&grade(lab, &submission, &options));
         let what = text!("a two-hour pause before the last action fails {failed}");
         Finding { probe: format!("pause.{}", task.id), what }
     });
-    let mut log = subject.log.lock();
+    let mut log = subject.log.borrow_mut();
     log.probes += 1;
     log.runs += 1;
     log.findings.extend(finding);

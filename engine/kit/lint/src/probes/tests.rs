@@ -1,6 +1,7 @@
 //! One small lab with a mistake for each probe.
 
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
+use labkit_replay::{Keep, SharedStart};
 
 use super::{fakes, guesses, shortcuts, variations};
 use crate::observed::with_observed_solution;
@@ -34,7 +35,8 @@ fn check(probe: fn(&Subject<'_>), lab: &str, checks: &[&str], solution: &str, ex
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into());
     let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
     let lab = with_observed_solution(&lab);
-    let subject = Subject::new(&lab, 0);
+    let start = SharedStart::new(Keep::Observation);
+    let subject = Subject::new(&lab, 0, &start);
     assert_eq!(subject.solved.points(), lab.lab.points_max(), "{:#?}", subject.solved.checks);
     probe(&subject);
     let findings = subject.log.into_inner().findings;

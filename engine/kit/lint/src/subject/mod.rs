@@ -1,31 +1,28 @@
 //! The task that `free` and the probes test. It grades other steps in place of the solution's, and collects the findings.
 //!
-//! - `inventory`: the objects after a run.
+//! - `attempt`: one run with other steps. `inventory`: the objects after a run.
 
+mod attempt;
 pub(crate) mod inventory;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 
-use labkit_checks::{CelCheck, Check, Task};
-use labkit_course::{LabFolder, Submission};
-use labkit_notation::cel::{Cel, Condition};
-use labkit_notation::duration::LabDuration;
-use labkit_notation::objects::ObjectRef;
-use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, steps_by_task};
+use labkit_checks::Task;
+use labkit_course::LabFolder;
+use labkit_replay::{SharedStart, Workers, steps_by_task};
 use labkit_reports::report::{CheckReport, Tables, Verdict};
-use labkit_steps::{Step, Wait};
+use labkit_steps::Step;
 use labkit_text::Text;
-use parking_lot::Mutex;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::actions::{only_waits, waits_or_answers};
 use crate::effect::Effect;
-use crate::seeds::SEED;
+use attempt::Attempt;
+pub(crate) use attempt::deadline;
 use inventory::Changes;
-
-/// Time for a decoy to start, and for a controller to correct a status.
-const SETTLE_TIME: LabDuration = LabDuration::seconds(10);
 
 /// A task under test, with the runs that all of its probes share.
 pub(crate) struct Subject<'a> {
@@ -41,11 +38,13 @@ pub(crate) struct Subject<'a> {
     pub effect: Effect,
     /// The same for the common kinds, as stored objects.
     pub changes: Changes,
-    pub log: Mutex<ProbeLog>,
+    pub log: RefCell<ProbeLog>,
+    /// The solution up to the task. It must keep an observation.
+    pub start: &'a SharedStart,
 }
 
 /// The state at the end of the task.
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Outcome {
     pub checks: Vec<CheckReport>,
     /// The objects of each reference in the checks.
@@ -69,7 +68,7 @@ pub struct Finding {
 }
 
 /// The counts and the findings of all runs of a task so far.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct ProbeLog {
     pub probes: u64,
     /// Number of graded runs.
@@ -79,6 +78,15 @@ pub(crate) struct ProbeLog {
     pub failed: BTreeSet<String>,
 }
 
+impl ProbeLog {
+    fn add(&mut self, later: ProbeLog) {
+        self.probes += later.probes;
+        self.runs += later.runs;
+        self.findings.extend(later.findings);
+        self.failed.extend(later.failed);
+    }
+}
+
 impl Outcome {
     pub fn points(&self) -> u32 {
         self.checks.iter().map(|check| check.points).sum()
@@ -86,19 +94,34 @@ impl Outcome {
 }
 
 impl<'a> Subject<'a> {
+    /// Plays the solution up to the task with this index.
+    pub fn prepare(lab: &LabFolder, index: usize, start: &SharedStart) {
+        Attempt::new(lab, index, solution_by_task(lab).swap_remove(index)).advance(start);
+    }
+
     /// Grades the task with this index, with and without the solution's work.
-    pub fn new(lab: &'a LabFolder, index: usize) -> Subject<'a> {
+    pub fn new(lab: &'a LabFolder, index: usize, start: &'a SharedStart) -> Subject<'a> {
         let steps = solution_by_task(lab).swap_remove(index);
         let waits: Vec<Step> = steps.iter().filter(|step| only_waits(step)).cloned().collect();
         let has_work = waits.len() < steps.len();
-        let solved = grade_task(lab, index, steps.clone());
-        let skipped = if has_work { grade_task(lab, index, waits) } else { solved.clone() };
+        let solved = Attempt::new(lab, index, steps.clone()).grade(start);
+        let skipped = if has_work { Attempt::new(lab, index, waits).grade(start) } else { solved.clone() };
         let changes = Changes::between(&skipped.inventory, &solved.inventory);
-        let log = Mutex::new(ProbeLog { runs: 1, ..ProbeLog::default() });
+        let log = RefCell::new(ProbeLog { runs: 1, ..ProbeLog::default() });
         let mut effect = Effect::between(skipped.stored.clone(), solved.stored.clone());
         effect.restore_spelled_defaults(&steps);
-        let subject =
-            Subject { lab, index, task: &lab.lab.tasks[index], steps, solved, skipped, effect, changes, log };
+        let subject = Subject {
+            lab,
+            index,
+            task: &lab.lab.tasks[index],
+            steps,
+            solved,
+            skipped,
+            effect,
+            changes,
+            log,
+            start,
+        };
         if has_work {
             subject.note_run(&subject.skipped);
         }
@@ -107,7 +130,7 @@ impl<'a> Subject<'a> {
 
     fn note_run(&self, outcome: &Outcome) {
         let failed = outcome.checks.iter().filter(|check| check.verdict == Verdict::Failed);
-        let mut log = self.log.lock();
+        let mut log = self.log.borrow_mut();
         log.runs += 1;
         log.failed.extend(failed.map(|check| format!("{}/{}", self.task.id, check.id)));
     }
@@ -132,13 +155,37 @@ impl<'a> Subject<'a> {
 
     /// Grades other steps in the task. `lab` is the subject's lab, or an edited copy.
     pub fn grade_in(&self, lab: &LabFolder, steps: Vec<Step>) -> Outcome {
-        let outcome = grade_task(lab, self.index, steps);
+        let outcome = Attempt::new(lab, self.index, steps).grade(self.start);
         self.note_run(&outcome);
         outcome
     }
 
+    /// Like [`Subject::grade_in`], for the only run of a job in [`Subject::map`]. It needs no further worker.
+    pub fn grade_once(&self, steps: Vec<Step>) -> Outcome {
+        let outcome = Attempt::new(self.lab, self.index, steps).finish(self.start);
+        self.note_run(&outcome);
+        outcome
+    }
+
+    /// Runs jobs in workers, and adds what they have logged.
+    pub fn map<J, T: Serialize + DeserializeOwned>(
+        &self,
+        workers: Workers<'_>,
+        jobs: &[J],
+        work: impl Fn(&J) -> T,
+    ) -> Vec<T> {
+        let mut log = self.log.take();
+        let mut results = Vec::new();
+        for (result, logged) in workers.map(jobs, |job| (work(job), self.log.take())) {
+            results.push(result);
+            log.add(logged);
+        }
+        self.log.replace(log);
+        results
+    }
+
     pub fn count_probe(&self) {
-        self.log.lock().probes += 1;
+        self.log.borrow_mut().probes += 1;
     }
 
     /// Adds a finding, unless no check got it wrong. `what` gets the list of those checks.
@@ -152,7 +199,7 @@ impl<'a> Subject<'a> {
         let checks: Vec<String> = checks.into_iter().map(|check| format!("{task}/{}", check.id)).collect();
         if !checks.is_empty() {
             let finding = Finding { probe: format!("{probe}.{task}"), what: what(&checks.join(", ")) };
-            self.log.lock().findings.push(finding);
+            self.log.borrow_mut().findings.push(finding);
         }
     }
 }
@@ -169,51 +216,4 @@ pub(crate) fn joined(lab: &LabFolder, by_task: Vec<Vec<Step>>) -> Vec<Step> {
     tasks
         .flat_map(|(task, steps)| steps.into_iter().map(|step| Step { task: Some(task.id.clone()), ..step }))
         .collect()
-}
-
-/// Grades the solution up to a task, with other steps in that task.
-fn grade_task(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
-    let mut lab = lab.clone();
-    let mut by_task = solution_by_task(&lab);
-    steps.push(Step { wait: Some(Wait::For(SETTLE_TIME)), ..Step::default() });
-    by_task[index] = steps;
-    lab.lab.tasks.truncate(index + 1);
-    let checks = &mut lab.lab.tasks[index].checks;
-    let count = checks.len();
-    checks.extend(references(checks).into_iter().map(observer));
-    let submission = Submission { steps: joined(&lab, by_task), ..lab.solution.clone() };
-    let GradedRun { mut report, observation, .. } =
-        Grading::of(&lab, &submission, &for_verdicts("probe", SEED)).run(Keep::Observation);
-    let errors = report.bugs.len() + report.steps.iter().filter(|step| step.error.is_some()).count();
-    let mut checks = report.tasks.swap_remove(index).checks;
-    let observed = |check: CheckReport| match &check.evidence["observed"] {
-        Value::Array(items) => items.clone(),
-        Value::Null => Vec::new(),
-        object => vec![object.clone()],
-    };
-    let objects = checks.split_off(count).into_iter().map(observed).collect();
-    let stored = observation.objects();
-    Outcome { checks, objects, inventory: inventory::of(&stored), stored, tables: report.tables, errors }
-}
-
-/// The objects that checks look at, each once.
-fn references(checks: &[Check]) -> Vec<ObjectRef> {
-    let mut references = Vec::new();
-    for reference in checks.iter().flat_map(|check| check.objects()) {
-        if !references.contains(reference) {
-            references.push(reference.clone());
-        }
-    }
-    references
-}
-
-/// A check without points whose evidence contains the objects.
-fn observer(reference: ObjectRef) -> Check {
-    let cel = Cel::compile("observed == observed").expect("the expression is valid");
-    let objects = BTreeMap::from([("observed".to_owned(), reference)]);
-    Check {
-        cel: Some(CelCheck(Condition { objects, ..Condition::alone(cel) })),
-        reports_objects: true,
-        ..Check::default()
-    }
 }

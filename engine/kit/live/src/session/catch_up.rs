@@ -94,7 +94,7 @@ impl Session {
         self.inner.state.lock().is_restoring = true;
         world.reproduce(snapshot.edition, snapshot.winners.clone());
         recorder.begin_repetition(run.moment().after, &[]);
-        self.replay(&rest.undivided_work()).await;
+        self.replay(rest.undivided_work()).await;
         recorder.end_repetition(run.moment().after);
         recorder.adopt(rest.recording(self.lab()));
         let reached = self.snapshot_without_digest().position();

@@ -52,8 +52,7 @@ impl Session {
     async fn repeat_task(&self, index: usize, work: LaterWork) {
         let run = &self.inner.run;
         let number = index + 1;
-        let timed = [work.to_task_work()];
-        let mut player = Player::new(run, &timed, run.now());
+        let mut player = Player::new(run, vec![work.to_task_work()], run.now());
         self.repeat_steps(&mut player, &work.webhooks).await;
         for (id, answer) in &work.answers {
             run.answer(id, answer.clone());
@@ -94,7 +93,7 @@ impl Session {
     }
 
     /// Repeats work that was set aside up to the end of its task, or from there up to the next task.
-    async fn repeat_steps(&self, player: &mut Player<'_>, webhooks: &[RecordedAnswer]) {
+    async fn repeat_steps(&self, player: &mut Player, webhooks: &[RecordedAnswer]) {
         let play = async {
             self.inner.recorder.begin_repetition(self.moment().after, webhooks);
             loop {

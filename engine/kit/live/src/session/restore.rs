@@ -62,7 +62,7 @@ impl Session {
         } else {
             saved.work(Duration::from_millis(snapshot.at_ms))
         };
-        self.replay(&work).await;
+        self.replay(work).await;
         recorder.end_repetition(run.moment().after);
         recorder.adopt(saved);
         let divergence = run.divergence();
@@ -135,7 +135,7 @@ impl Session {
     }
 
     /// Plays saved work, whose first task has begun. Its verdicts are saved, too, so no task is judged.
-    pub(super) async fn replay(&self, work: &[TaskWork]) {
+    pub(super) async fn replay(&self, work: Vec<TaskWork>) {
         let run = &self.inner.run;
         let mut player = Player::new(run, work, self.inner.recorder.start());
         let play = async {

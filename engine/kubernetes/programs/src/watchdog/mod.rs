@@ -11,6 +11,9 @@ use std::sync::OnceLock;
 
 use parking_lot::{Mutex, MutexGuard};
 
+#[cfg(not(target_family = "wasm"))]
+pub use thread::end_thread;
+
 /// The ids of the sources that have hung in this process.
 static FORBIDDEN: Mutex<BTreeSet<u64>> = Mutex::new(BTreeSet::new());
 

@@ -49,6 +49,14 @@ pub(super) fn run<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) 
     None
 }
 
+/// Ends the thread that runs JavaScript for this one, and returns whether there was any. The next call of a program
+/// starts another.
+pub fn end_thread() -> bool {
+    let Some(Worker { jobs, thread }) = WORKER.take() else { return false };
+    drop(jobs);
+    thread.join().is_ok()
+}
+
 fn spawn() -> Worker {
     let (jobs, received) = channel::<Job>();
     let builder = thread::Builder::new().name("javascript".to_owned()).stack_size(4 * STACK_BYTES);
