@@ -2,6 +2,7 @@
 // from those of any other labkit.
 
 import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { constants, copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,6 +18,8 @@ const IDLE_SECONDS_MAX = 0.1;
 export class Computer {
   folder = realpathSync(mkdtempSync(join(tmpdir(), "labkit-")));
   binary = join(this.folder, "labkit");
+  /** The end of each server. Only then does the kernel add its time to that of this script. @type {Promise<unknown>[]} */
+  serverExits = [];
 
   /** @param {string} binary */
   constructor(binary) {
@@ -48,6 +51,7 @@ export class Computer {
       for (const id of ids) ifRunning(() => process.kill(id, "SIGKILL"));
       await sleep(100);
     }
+    await Promise.all(this.serverExits);
     rmSync(this.folder, { recursive: true });
   }
 }
@@ -83,6 +87,7 @@ export class User {
   /** Starts a server, and returns the first line of its output that has an address. @param {string[]} words */
   async serve(...words) {
     const server = spawn(this.computer.binary, words, { ...this.options, stdio: ["ignore", "pipe", "pipe"] });
+    this.computer.serverExits.push(once(server, "exit"));
     let errors = "";
     server.stderr.on("data", (text) => (errors += text));
     for await (const line of createInterface(server.stdout)) {

@@ -3,7 +3,7 @@
 import { copiedCourse, newCourse, referringCourse } from "./courses.js";
 
 /** The kernel counts processor time in hundredths of a second, so a short command runs several times. */
-const REPETITIONS = 5;
+const REPETITIONS = 10;
 
 /** A lab with several tasks, whose cluster runs workloads. */
 const LAB = "keep-it-running";
@@ -40,7 +40,7 @@ export async function* work(computer, size) {
   yield { wait: "`next`", input, seconds: await student.time("next", "--skip") };
   yield { wait: "`submit`", input, seconds: await student.time("submit") };
   await student.run("stop");
-  yield { wait: "`start`, to resume", input, seconds: await student.time("start", LAB) };
+  yield { wait: "`start`, to resume", input, seconds: await student.time("start", LAB, "--continue") };
 }
 
 /** Returns a command that changes the cluster. Every five leave it as they found it. @param {number} index */
