@@ -40,6 +40,8 @@ export async function* work(computer, size) {
   yield { wait: "`next`", input, seconds: await student.time("next", "--skip") };
   yield { wait: "`submit`", input, seconds: await student.time("submit") };
   await student.run("stop");
+  // The daemon is still ending, and its time disappears with it.
+  await computer.becomeIdle();
   yield { wait: "`start`, to resume", input, seconds: await student.time("start", LAB, "--continue") };
 }
 
