@@ -27,7 +27,7 @@ use crate::workers;
 pub struct SharedStart {
     keep: Keep,
     waiting: Cell<Option<Playthrough>>,
-    /// The world of the last run. A worker ends without dropping it, which saves a tenth of its time.
+    /// The world of the last run. Dropping it takes time, which a worker saves by ending first.
     finished: Cell<Option<Staged>>,
 }
 
