@@ -89,14 +89,8 @@ fn probes_run_without_mutants_and_report_their_progress() {
         vec![Equivalent { mutants: vec!["without-step-2".to_owned()], because: "Nobody reads c.".into() }];
     let stages = Mutex::new(Vec::new());
     let progress = |stage: Text| stages.lock().push(stage.en);
-    let options = LintOptions {
-        seeds: 1,
-        mutants: false,
-        probes: true,
-        workers: 1,
-        progress: &progress,
-        sandbox: None,
-    };
+    let options =
+        LintOptions { seeds: 1, mutants: false, probes: true, forks: 1, progress: &progress, sandbox: None };
     let result = lint_with(&lab, options);
     assert_eq!((result.problems.len(), result.mutants, result.probes), (0, 0, 2));
     let stages = stages.into_inner();

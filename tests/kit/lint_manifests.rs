@@ -28,7 +28,7 @@ fn lint(setup: &str, checks: &str, solution: &str, probes: bool) -> LintResult {
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into())).into());
     let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
     let options =
-        LintOptions { seeds: 1, mutants: !probes, probes, workers: 1, progress: &|_| {}, sandbox: None };
+        LintOptions { seeds: 1, mutants: !probes, probes, forks: 1, progress: &|_| {}, sandbox: None };
     let result = lint_with(&lab, options);
     assert_eq!(result.problems, []);
     result
@@ -263,7 +263,7 @@ steps:
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into())).into());
     let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
     let options =
-        LintOptions { seeds: 1, mutants: true, probes: false, workers: 1, progress: &|_| {}, sandbox: None };
+        LintOptions { seeds: 1, mutants: true, probes: false, forks: 1, progress: &|_| {}, sandbox: None };
     let result = lint_with(&lab, options);
     let survivors: Vec<&str> = result.survivors.iter().map(|survivor| survivor.mutant.as_str()).collect();
     assert_eq!(survivors, ["without-step-2"], "{result:#?}");

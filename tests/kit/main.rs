@@ -150,7 +150,7 @@ fn graded(lab: &LabFolder, submission: &Submission, seed: u64) -> Report {
 fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
     lint_with(
         lab,
-        LintOptions { seeds, mutants: true, probes: true, workers: 1, progress: &|_| {}, sandbox: None },
+        LintOptions { seeds, mutants: true, probes: true, forks: 1, progress: &|_| {}, sandbox: None },
     )
 }
 
@@ -158,7 +158,7 @@ fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
 fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
     lint_with(
         lab,
-        LintOptions { seeds, mutants: false, probes: false, workers: 1, progress: &|_| {}, sandbox: None },
+        LintOptions { seeds, mutants: false, probes: false, forks: 1, progress: &|_| {}, sandbox: None },
     )
 }
 

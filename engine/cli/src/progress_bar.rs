@@ -52,7 +52,7 @@ impl Progress {
         Progress { bar: Some(bar), plain: false, language, last_detail }
     }
 
-    /// Lets the spinner turn only when something changes. A process with a second thread can have no workers.
+    /// Lets the spinner turn only when something changes. A process with a second thread can have no forks.
     pub fn without_thread(self) -> Progress {
         if let Some(bar) = &self.bar {
             bar.disable_steady_tick();

@@ -40,7 +40,7 @@ const ALSO_QUICK: &[&str] = &[
 ];
 
 /// A test with this in its name needs a process of its own, which nextest gives it.
-const WORKERS: &str = "workers";
+const FORKS: &str = "forks";
 
 /// Decides how often a thorough test is in the sample, and which changes touch it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -112,8 +112,7 @@ impl Cases {
         let left_out = if self.arguments.exact { BTreeSet::new() } else { left_out(&self.thorough) };
         let has_threads = !self.arguments.exact && !self.arguments.list;
         let trials = self.trials.into_iter().map(|trial| {
-            let is_ignored =
-                left_out.contains(trial.name()) || (has_threads && trial.name().contains(WORKERS));
+            let is_ignored = left_out.contains(trial.name()) || (has_threads && trial.name().contains(FORKS));
             trial.with_ignored_flag(is_ignored)
         });
         libtest_mimic::run(&self.arguments, trials.collect()).exit_code()
@@ -130,9 +129,9 @@ fn left_out(tests: &[Thorough]) -> BTreeSet<&str> {
 }
 
 /// As in Rust's own harness, a test's thread has its name, which the messages of panics and skips show. Only a test of
-/// workers stays on the main thread, because a process with two threads has none.
+/// forks stays on the main thread, because a process with two threads has none.
 fn trial(name: String, test: impl FnOnce() + Send + 'static) -> Trial {
-    if name.contains(WORKERS) {
+    if name.contains(FORKS) {
         return Trial::test(name, || {
             test();
             Ok(())

@@ -120,7 +120,7 @@ fn check_question(lab: &LabFolder) {
         seeds: seeds(1, 1),
         mutants: false,
         probes: false,
-        workers: 1,
+        forks: 1,
         progress: &|_| {},
         sandbox: None,
     };

@@ -8,7 +8,7 @@ use labkit_test_host::seeds;
 
 use crate::cases::{Cases, Kind};
 use crate::files::{in_repository, lab, lab_folders, lab_name};
-use crate::{copies, digests, reference, resume, sleep, workers};
+use crate::{copies, digests, forks, reference, resume, sleep};
 
 pub fn add_to(cases: &mut Cases) {
     for folder in lab_folders() {
@@ -22,7 +22,7 @@ pub fn add_to(cases: &mut Cases) {
         };
         add("submissions", Kind::Submissions, check_submissions);
         add("page", Kind::Other, check_page);
-        add("workers", Kind::Other, workers::check_submissions);
+        add("forks", Kind::Other, forks::check_submissions);
         add("reference", Kind::Other, reference::check);
         add("sleep", Kind::Other, sleep::check);
         add("resume", Kind::Other, resume::check_short_break);
@@ -48,14 +48,8 @@ fn check_solution(lab: &LabFolder) {
 fn check_submissions(lab: &LabFolder) {
     let seeds = seeds(1, 1);
     let is_soak = seeds > 1;
-    let options = LintOptions {
-        seeds,
-        mutants: is_soak,
-        probes: is_soak,
-        workers: 1,
-        progress: &|_| {},
-        sandbox: None,
-    };
+    let options =
+        LintOptions { seeds, mutants: is_soak, probes: is_soak, forks: 1, progress: &|_| {}, sandbox: None };
     let result = lint_with(lab, options);
     assert_eq!(result.problems, []);
     assert_eq!(result.warnings, []);

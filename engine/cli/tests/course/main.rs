@@ -9,7 +9,7 @@
 //! - `sleep`: each solution with and without a sleeping cluster.
 //! - `resume`: each solution in a live lab that is stopped and resumed.
 //! - `random_play`: random actions in a live lab.
-//! - `workers`: runs that share their start.
+//! - `forks`: runs that share their start.
 //! - `own_kubectl`: labkit's kubectl beside the real one.
 //!
 //! `cases` collects the tests. Of the thorough ones, a run includes a `sample`, or those that its `changes` touch.
@@ -25,6 +25,7 @@ mod files;
 mod home;
 mod labs;
 // It finds out from /proc whether a process waits.
+mod forks;
 #[cfg(target_os = "linux")]
 mod own_kubectl;
 mod random_play;
@@ -34,7 +35,6 @@ mod resume;
 mod sample;
 mod sleep;
 mod why;
-mod workers;
 
 use labkit_test_translations as _;
 
@@ -46,7 +46,7 @@ fn main() -> ExitCode {
     random_play::add_to(&mut cases);
     readmes::add_to(&mut cases);
     drills::add_to(&mut cases);
-    workers::add_to(&mut cases);
+    forks::add_to(&mut cases);
     #[cfg(target_os = "linux")]
     own_kubectl::add_to(&mut cases);
     changes::tests::add_to(&mut cases);

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use labkit_course::{LabFolder, Submission, kubeadm};
-use labkit_replay::{GradeOptions, Keep, SharedStart, Workers};
+use labkit_replay::{Forks, GradeOptions, Keep, SharedStart};
 use labkit_reports::report::{Pasted, Report};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
@@ -36,7 +36,7 @@ pub struct LintOptions<'a> {
     pub mutants: bool,
     pub probes: bool,
     /// The number of runs at a time.
-    pub workers: usize,
+    pub forks: usize,
     /// Called whenever a job has finished, with a text such as `mutants: 3 of 40`.
     pub progress: &'a dyn Fn(Text),
     /// Without it, each [untrusted](LabFolder::is_untrusted) submission is a problem.
@@ -86,7 +86,7 @@ pub struct LintResult {
     pub pasted: Option<Pasted>,
 }
 
-/// Lints a lab. The result does not depend on the workers.
+/// Lints a lab. The result does not depend on the forks.
 pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     let mut result = LintResult { lab: lab.name().to_owned(), seeds: options.seeds, ..LintResult::default() };
     for warning in kubeadm::in_lab::warnings(&lab.lab.cluster) {
@@ -110,7 +110,7 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     result.problems.extend(differing_commands(lab));
     let stage = text!("submissions", context = "stage of lint");
     let OwnRuns { mut failed, solved, refused_answers } =
-        options.stage(stage, |workers| grade_own(lab, workers, options.sandbox, &mut result));
+        options.stage(stage, |forks| grade_own(lab, forks, options.sandbox, &mut result));
     for RefusedAnswer { check, answer } in refused_answers {
         if lab.solution.equivalent.iter().any(|equivalent| equivalent.mutants.contains(&check)) {
             continue;
@@ -135,10 +135,10 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
 }
 
 impl LintOptions<'_> {
-    /// Calls `work` with workers that report their progress under the name of a stage.
-    fn stage<T>(self, stage: Text, work: impl FnOnce(Workers<'_>) -> T) -> T {
+    /// Calls `work` with forks that report their progress under the name of a stage.
+    fn stage<T>(self, stage: Text, work: impl FnOnce(Forks<'_>) -> T) -> T {
         let progress = |done: usize, count: usize| (self.progress)(text!("{stage}: {done} of {count}"));
-        work(Workers { count: self.workers, progress: &progress })
+        work(Forks { count: self.forks, progress: &progress })
     }
 }
 
@@ -147,7 +147,7 @@ fn vary_solution(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintRes
     let drawn = lab.with_variants_of(SEED);
     let start = SharedStart::new(Keep::Observation);
     let indexes: Vec<usize> = (0..lab.lab.tasks.len()).collect();
-    let tasks = Workers { count: options.workers, ..Workers::ONE }.map_prepared(
+    let tasks = Forks { count: options.forks, ..Forks::ONE }.map_prepared(
         &indexes,
         |index| Subject::prepare(&drawn, *index, &start),
         |index| vary_task(Subject::new(&drawn, *index, &start), options),
@@ -172,7 +172,7 @@ fn vary_solution(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintRes
     if options.mutants {
         let seeds = result.seeds.min(MUTANT_SEEDS_MAX);
         let stage = text!("mutants", context = "stage of lint");
-        let results = options.stage(stage, |workers| mutants::try_all(lab, &covered, seeds, workers));
+        let results = options.stage(stage, |forks| mutants::try_all(lab, &covered, seeds, forks));
         result.mutant_seeds = seeds;
         result.runs += results.runs;
         result.mutants = results.mutants;
@@ -195,10 +195,10 @@ fn vary_task(subject: Subject<'_>, options: LintOptions<'_>) -> VariedTask {
     let task = &subject.task.id;
     let mut exploration = Exploration::default();
     if options.mutants {
-        exploration = options.stage(text!("values of {task}"), |workers| free::explore(&subject, workers));
+        exploration = options.stage(text!("values of {task}"), |forks| free::explore(&subject, forks));
     }
     if options.probes {
-        options.stage(text!("probes of {task}"), |workers| probes::run(&subject, workers));
+        options.stage(text!("probes of {task}"), |forks| probes::run(&subject, forks));
     }
     VariedTask { warnings: undeclared_deletions(&subject), exploration, log: subject.log.into_inner() }
 }

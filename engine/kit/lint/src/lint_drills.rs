@@ -4,7 +4,7 @@
 use labkit_course::drills::{Catalogue, Cause, Drill, folder_of};
 use labkit_course::{LabFolder, Submission, load_lab};
 use labkit_notation::diagnostic::render_plain;
-use labkit_replay::{Keep, SharedStart, Workers, grade, trusted};
+use labkit_replay::{Forks, Keep, SharedStart, grade, trusted};
 use labkit_reports::report::Report;
 use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
@@ -28,12 +28,7 @@ enum Expected {
 }
 
 /// Tests each of the named causes alone, and the drills with the numbers 1 to `drill_count`.
-pub fn lint_drills(
-    catalogue: &Catalogue,
-    causes: &[&str],
-    drill_count: u32,
-    workers: Workers<'_>,
-) -> LintResult {
+pub fn lint_drills(catalogue: &Catalogue, causes: &[&str], drill_count: u32, forks: Forks<'_>) -> LintResult {
     // The application is first tested without any cause.
     let mut all: Vec<Drill<'_>> = vec![catalogue.unnumbered(Vec::new())];
     for (name, cause) in &catalogue.causes {
@@ -48,7 +43,7 @@ pub fn lint_drills(
         seeds: drill_count.into(),
         ..LintResult::default()
     };
-    for of_drill in workers.map(&all, lint_drill) {
+    for of_drill in forks.map(&all, lint_drill) {
         result.runs += of_drill.runs;
         result.problems.extend(of_drill.problems);
         result.warnings.extend(of_drill.warnings);

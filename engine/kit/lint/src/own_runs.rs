@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_checks::{Timing, refused_by_form};
 use labkit_course::{LabFolder, Submission, UNTRUSTED_FILE};
-use labkit_replay::{GradeOptions, GradedRun, Grading, Keep, Observation, Workers, for_verdicts, grade};
+use labkit_replay::{Forks, GradeOptions, GradedRun, Grading, Keep, Observation, for_verdicts, grade};
 use labkit_reports::report::{GapReport, Report, Verdict};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
@@ -101,7 +101,7 @@ impl Job<'_> {
 fn run_jobs(
     lab: &LabFolder,
     jobs: &[Job<'_>],
-    workers: Workers<'_>,
+    forks: Forks<'_>,
     sandbox: Option<SandboxedReplay<'_>>,
 ) -> (Vec<RunSummary>, Observation) {
     let mut summaries = BTreeMap::new();
@@ -112,7 +112,7 @@ fn run_jobs(
         if lab.is_untrusted(job.own.submission) {
             untrusted.push(index);
         } else if job.is_solution && job.seed == SEED {
-            // This run is in no worker, so that all workers inherit what it has compiled and tried.
+            // This run is in no fork, so that all forks inherit what it has compiled and tried.
             let GradedRun { report, observation, .. } =
                 Grading::of(lab, job.own.submission, &job.options()).run(Keep::Observation);
             solved = observation;
@@ -125,14 +125,14 @@ fn run_jobs(
     let run_of =
         |&index: &usize| Run { submission: jobs[index].own.submission, options: jobs[index].options() };
     let runs: Vec<Run<'_>> = others.iter().map(run_of).collect();
-    let of_others = grade_all(lab, &runs, workers, |position, report| {
+    let of_others = grade_all(lab, &runs, forks, |position, report| {
         let job = &jobs[others[position]];
         let shows_findings = job.own.role == Role::Right && !report.passed();
         job.summary(if shows_findings { grade(lab, job.own.submission, &job.options()) } else { report })
     });
     summaries.extend(others.into_iter().zip(of_others));
 
-    let of_untrusted = workers.map(&untrusted, |&index| {
+    let of_untrusted = forks.map(&untrusted, |&index| {
         let job = &jobs[index];
         match grade_untrusted(sandbox, &job.own.name, job.own.submission, &job.options()) {
             Ok(report) => job.summary(report),
@@ -201,7 +201,7 @@ pub(crate) fn problems_of_solution(lab: &LabFolder, options: LintOptions<'_>) ->
     let solution =
         OwnSubmission { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right };
     let seeds: Vec<u64> = (1..=options.seeds).collect();
-    let problems = Workers { count: options.workers, ..Workers::ONE }.map(&seeds, |seed| {
+    let problems = Forks { count: options.forks, ..Forks::ONE }.map(&seeds, |seed| {
         solution.problems(&grade(lab, solution.submission, &for_verdicts(&solution.name, *seed)))
     });
     problems.concat()
@@ -210,14 +210,14 @@ pub(crate) fn problems_of_solution(lab: &LabFolder, options: LintOptions<'_>) ->
 /// Grades the lab's own submissions, and one that does nothing, on all seeds.
 pub(crate) fn grade_own(
     lab: &LabFolder,
-    workers: Workers<'_>,
+    forks: Forks<'_>,
     sandbox: Option<SandboxedReplay<'_>>,
     result: &mut LintResult,
 ) -> OwnRuns {
     let nothing = Submission::new(lab.name());
     let submissions = own_submissions(lab, &nothing);
     let jobs = jobs(lab, &submissions, result.seeds);
-    let (summaries, solved) = run_jobs(lab, &jobs, workers, sandbox);
+    let (summaries, solved) = run_jobs(lab, &jobs, forks, sandbox);
     result.runs += jobs.len() as u64;
 
     // A gap can name a pod, which has another name with each seed, so only one run reports its gaps.

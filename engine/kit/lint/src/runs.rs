@@ -1,7 +1,7 @@
-//! Grades many submissions of a lab in workers, each from the last start that it has in common with the solution.
+//! Grades many submissions of a lab in forks, each from the last start that it has in common with the solution.
 
 use labkit_course::{LabFolder, Submission};
-use labkit_replay::{GradeOptions, Grading, Keep, SharedStart, Workers};
+use labkit_replay::{Forks, GradeOptions, Grading, Keep, SharedStart};
 use labkit_reports::report::Report;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -12,7 +12,7 @@ pub(crate) struct Run<'a> {
     pub options: GradeOptions,
 }
 
-/// The runs of one worker.
+/// The runs of one fork.
 struct Job {
     /// The indexes of the runs.
     runs: Vec<usize>,
@@ -24,11 +24,11 @@ struct Job {
 pub(crate) fn grade_all<T: Serialize + DeserializeOwned>(
     lab: &LabFolder,
     runs: &[Run<'_>],
-    workers: Workers<'_>,
+    forks: Forks<'_>,
     summarize: impl Fn(usize, Report) -> T,
 ) -> Vec<T> {
     let grading = |index: usize| Grading::of(lab, runs[index].submission, &runs[index].options);
-    // The trials of a program are the same for all seeds, and a worker remembers them.
+    // The trials of a program are the same for all seeds, and a fork remembers them.
     let has_programs = !lab.lab.cluster.programs.is_empty();
     let mut jobs: Vec<Job> = Vec::new();
     for (index, run) in runs.iter().enumerate() {
@@ -52,7 +52,7 @@ pub(crate) fn grade_all<T: Serialize + DeserializeOwned>(
     let work = |job: &Job| -> Vec<(usize, T)> {
         job.runs.iter().map(|&index| (index, summarize(index, start.finish(grading(index)).report))).collect()
     };
-    let mut summaries: Vec<_> = workers.map_prepared(&jobs, prepare, work).into_iter().flatten().collect();
+    let mut summaries: Vec<_> = forks.map_prepared(&jobs, prepare, work).into_iter().flatten().collect();
     summaries.sort_by_key(|(index, _)| *index);
     summaries.into_iter().map(|(_, summary)| summary).collect()
 }

@@ -16,8 +16,8 @@ use labkit_reports::report::CheckReport;
 use labkit_run::state::Run;
 use labkit_sim::World;
 
+use crate::forks;
 use crate::replay::{Replay, Script};
-use crate::workers;
 
 /// A task with its final verdicts.
 #[derive(Debug, Clone)]
@@ -71,7 +71,7 @@ pub async fn look_ahead(run: &Arc<Run>, end_of_task: EndOfTask) -> Option<Vec<Ju
 }
 
 /// Leaves the cluster alone in a copy of this process. Returns `None` if there can be no copy, or if it runs into a bug.
-pub(crate) async fn look_ahead_in_worker(
+pub(crate) async fn look_ahead_in_fork(
     run: &Arc<Run>,
     task: &Task,
     watches: &Watches,
@@ -83,7 +83,7 @@ pub(crate) async fn look_ahead_in_worker(
         let judged = judge_at_rest(run, task, watches, present.to_vec()).await;
         (world.bugs().len() == known_bugs).then(|| verdicts(task, judged, run.audience()))
     };
-    workers::await_in_worker(at_rest).await.flatten()
+    forks::await_in_fork(at_rest).await.flatten()
 }
 
 pub(crate) async fn look_ahead_in_replay(run: &Arc<Run>, end_of_task: EndOfTask) -> Option<Vec<Judgement>> {

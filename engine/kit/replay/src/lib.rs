@@ -4,7 +4,7 @@
 //! - `replay`: plays work in a new cluster. `sources`: the tasks that need only a program's source.
 //! - `grade`: a whole graded run, with its `options`, its `report`, and what `graded_run` keeps of it.
 //!   `playthrough`: its tasks, one at a time. `earlier_runs`: the points of an exam in which the student has gone back.
-//! - `start`: plays the common start of many runs once. `workers`: the copies of this process that finish them.
+//! - `start`: plays the common start of many runs once. `forks`: the copies of this process that finish them.
 //! - `in_place`: a graded run on a real cluster. `rehearsal`: the requests of a lab's own steps.
 //! - `webhooks`, `undated`: give a replay what the live lab took from outside.
 //! - [`hidden_setup`]: keeps the puzzles of open tasks out of what a student sees.
@@ -15,6 +15,7 @@
 //! Invariants: in the simulation, the same lab, submission and seed give the same bytes. A bug in the engine is listed apart from the verdicts.
 
 mod earlier_runs;
+mod forks;
 mod grade;
 mod graded_run;
 pub mod hidden_setup;
@@ -35,8 +36,8 @@ mod start;
 mod undated;
 mod webhooks;
 mod work_summary;
-mod workers;
 
+pub use forks::Forks;
 pub use grade::{Grading, grade};
 pub use graded_run::{GradedRun, Keep, RunHistory};
 pub use homework::refused_manifests;
@@ -51,4 +52,3 @@ pub use start::SharedStart;
 pub use undated::ScheduledJob;
 pub use webhooks::{RecordedAnswer, WebhookLog};
 pub use work_summary::{answer_text, summarize_work, written_answers};
-pub use workers::Workers;

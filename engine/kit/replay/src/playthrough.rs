@@ -16,8 +16,8 @@ use tokio::time::{Instant, timeout_at};
 use crate::grade::STEPS_TIME;
 use crate::graded_run::{GradedRun, Keep};
 use crate::judge::{
-    EndOfTask, JudgedTask, checks_for_copy, is_confirmed_by_copy, is_unfinished, look_ahead_in_replay,
-    look_ahead_in_worker, needs_look_ahead,
+    EndOfTask, JudgedTask, checks_for_copy, is_confirmed_by_copy, is_unfinished, look_ahead_in_fork,
+    look_ahead_in_replay, needs_look_ahead,
 };
 use crate::observation::Observation;
 use crate::replay::{Replay, Script};
@@ -41,7 +41,7 @@ pub(crate) struct Playthrough {
 pub(crate) enum LookAhead {
     InReplay,
     /// Saves the replay and most copies of the cluster, and gives the same verdicts. The findings lack the hints for their layout.
-    InWorker,
+    InFork,
 }
 
 /// The result of one replay.
@@ -174,19 +174,19 @@ impl State {
             return verdicts(task, present, run.audience());
         }
         let for_copy = checks_for_copy(run, task, &present).await;
-        let in_worker = match self.look_ahead {
-            LookAhead::InWorker => look_ahead_in_worker(run, task, &watches, &present).await,
+        let in_fork = match self.look_ahead {
+            LookAhead::InFork => look_ahead_in_fork(run, task, &watches, &present).await,
             LookAhead::InReplay => None,
         };
-        // A copy of the cluster can only confirm the present verdicts, so it is not needed if a worker has done that.
+        // A copy of the cluster can only confirm the present verdicts, so it is not needed if a fork has done that.
         let unchanged = verdicts(task, present.clone(), run.audience());
-        let is_confirmed = in_worker.as_ref().is_some_and(|at_rest| has_same_verdicts(at_rest, &unchanged));
+        let is_confirmed = in_fork.as_ref().is_some_and(|at_rest| has_same_verdicts(at_rest, &unchanged));
         if let Some(checks) = for_copy
             && (is_confirmed || is_confirmed_by_copy(run, checks).await)
         {
             return unchanged;
         }
-        if let Some(checks) = in_worker {
+        if let Some(checks) = in_fork {
             return checks;
         }
         let end_of_task = EndOfTask {

@@ -1,6 +1,6 @@
 //! Plays the common start of many runs only once. An author's tools grade dozens of submissions that differ in one task.
 //!
-//! A [`SharedStart`] keeps a run that waits before a task. Each [worker](crate::workers) has its own copy of that run, and
+//! A [`SharedStart`] keeps a run that waits before a task. Each [fork](crate::forks) has its own copy of that run, and
 //! finishes it with other work. Work with another start is graded from the beginning, so only the time depends on sharing.
 
 use std::cell::Cell;
@@ -14,6 +14,7 @@ use labkit_steps::ProgramStep;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::forks;
 use crate::grade::Grading;
 use crate::graded_run::{GradedRun, Keep};
 use crate::options::GradeOptions;
@@ -21,13 +22,12 @@ use crate::playthrough::{LookAhead, Playthrough};
 use crate::replay::Script;
 use crate::setup::Followed;
 use crate::sources::first_task_of_sources;
-use crate::workers;
 
 /// A run that waits before a task. Its reports are for their verdicts: to show a finding, grade the work again.
 pub struct SharedStart {
     keep: Keep,
     waiting: Cell<Option<Playthrough>>,
-    /// The world of the last run. Dropping it takes time, which a worker saves by ending first.
+    /// The world of the last run. Dropping it takes time, which a fork saves by ending first.
     finished: Cell<Option<Staged>>,
 }
 
@@ -68,7 +68,7 @@ impl SharedStart {
         self.waiting.set(catch_unwind(AssertUnwindSafe(play)).ok().flatten());
     }
 
-    /// Grades a submission. This uses up the waiting run, so call it in a worker.
+    /// Grades a submission. This uses up the waiting run, so call it in a fork.
     pub fn finish(&self, grading: Grading<'_>) -> GradedRun {
         grading.run_with(self.keep, |script, variants| {
             let playthrough = self.take(script).map_or_else(|| self.boot(script), Ok)?;
@@ -78,7 +78,7 @@ impl SharedStart {
         })
     }
 
-    /// Grades a submission in a worker, and keeps its start up to the task with this index for the next one.
+    /// Grades a submission in a fork, and keeps its start up to the task with this index for the next one.
     pub fn grade<T: Serialize + DeserializeOwned>(
         &self,
         grading: Grading<'_>,
@@ -86,7 +86,7 @@ impl SharedStart {
         summarize: impl Fn(GradedRun) -> T,
     ) -> T {
         self.advance(grading, task);
-        workers::in_worker(|| summarize(self.finish(grading)))
+        forks::in_fork(|| summarize(self.finish(grading)))
     }
 
     /// Takes the waiting run if the script can go on from there.
@@ -102,7 +102,7 @@ impl SharedStart {
     }
 
     fn boot(&self, script: &Arc<Script>) -> Result<Playthrough, String> {
-        Playthrough::boot(script, self.keep, LookAhead::InWorker)
+        Playthrough::boot(script, self.keep, LookAhead::InFork)
     }
 }
 

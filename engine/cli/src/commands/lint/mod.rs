@@ -13,7 +13,7 @@ use labkit_lint::{LintOptions, LintResult, SandboxedReplay, lint_drills, lint_wi
 use labkit_local::course_files::course_lock::{self, OnChange};
 use labkit_local::course_files::{FolderFiles, SelectedLab, lab_lock, require_submissions};
 use labkit_notation::document::{decode_leniently, encoding_notice};
-use labkit_replay::{GradeOptions, Workers};
+use labkit_replay::{Forks, GradeOptions};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;
 use labkit_text::{Text, text};
@@ -123,20 +123,18 @@ fn lint_labs(
     let cached_count = labs.len() - missing.len();
     progress.set_position(cached_count as u64);
     let name = |index: &usize| labs[*index].folder.name();
-    let lint = |index: &usize, workers: usize, progress: &dyn Fn(Text)| {
-        lint_lab(screen, &labs[*index], thoroughness, &entries[*index], workers, progress)
+    let lint = |index: &usize, forks: usize, progress: &dyn Fn(Text)| {
+        lint_lab(screen, &labs[*index], thoroughness, &entries[*index], forks, progress)
     };
     // Many labs keep the cores busy with one lab each. A few labs share them run by run.
     let cores = parallel::cores();
     let mut tested = Vec::new();
     if missing.len() > 2 * cores {
-        let workers = Workers {
-            count: cores,
-            progress: &|done, _| progress.set_position((cached_count + done) as u64),
-        };
+        let forks =
+            Forks { count: cores, progress: &|done, _| progress.set_position((cached_count + done) as u64) };
         let announce = |index: &usize| progress.set_message(name(index));
         let work = |index: &usize| lint(index, 1, &|_| {});
-        tested = workers.map_prepared(&missing, announce, work);
+        tested = forks.map_prepared(&missing, announce, work);
     } else {
         for index in &missing {
             progress.set_message(name(index));
@@ -165,8 +163,8 @@ fn lint_catalogue(selected: &SelectedDrills, seeds: u64, cache: &Cache, progress
     let report = |done: usize, count: usize| {
         progress.set_detail(text!("{stage}: {done} of {count}", stage = drills::FOLDER));
     };
-    let workers = Workers { count: parallel::cores(), progress: &report };
-    let result = lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), workers);
+    let forks = Forks { count: parallel::cores(), progress: &report };
+    let result = lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), forks);
     cache::write(&entry, &result);
     result
 }
@@ -192,7 +190,7 @@ fn lint_lab(
     found: &SelectedLab,
     thoroughness: Thoroughness,
     entry: &CacheEntry,
-    workers: usize,
+    forks: usize,
     progress: &dyn Fn(Text),
 ) -> LintResult {
     let lab = &found.folder;
@@ -205,7 +203,7 @@ fn lint_lab(
     });
     let sandbox = in_sandbox.as_ref().map(|replay| replay as SandboxedReplay<'_>);
     let Thoroughness { seeds, mutants, probes } = thoroughness;
-    let options = LintOptions { seeds, mutants, probes, workers, progress, sandbox };
+    let options = LintOptions { seeds, mutants, probes, forks, progress, sandbox };
     let mut result = lint_with(lab, options);
     if !lab.is_referred()
         && let Some(pasted) = labkit_sim::run(Pace::Virtual, 1, |world| paste(world, lab))

@@ -19,7 +19,7 @@ mod summary;
 mod validation;
 mod vocabulary;
 
-use labkit_replay::Workers;
+use labkit_replay::Forks;
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
@@ -86,7 +86,7 @@ pub(crate) struct Exploration {
 }
 
 /// Edits the objects of a task's solution, and returns the edits that cost no points.
-pub(crate) fn explore(subject: &Subject<'_>, workers: Workers<'_>) -> Exploration {
+pub(crate) fn explore(subject: &Subject<'_>, forks: Forks<'_>) -> Exploration {
     let task = &subject.task.id;
     let changes = &subject.effect.changes;
     if changes.is_empty() || !subject.steps.iter().any(may_write) {
@@ -110,7 +110,7 @@ pub(crate) fn explore(subject: &Subject<'_>, workers: Workers<'_>) -> Exploratio
     if edits.len() == 1 && subject.skipped.points() < subject.solved.points() {
         edits = edits.remove(0).otherwise;
     }
-    let mut found = search::run(&baseline, edits, workers);
+    let mut found = search::run(&baseline, edits, forks);
     found.free.sort_by(|one, other| (one.change, &one.place).cmp(&(other.change, &other.place)));
     let free = found.free.into_iter().map(|edit| FreeValue {
         task: task.clone(),

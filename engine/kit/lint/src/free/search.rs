@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_replay::Workers;
+use labkit_replay::Forks;
 use serde_json::Value;
 
 use super::baseline::Baseline;
@@ -30,7 +30,7 @@ pub(super) struct SearchResult {
 }
 
 /// Grades edits, and the edits below those that cost points, until none is left or the runs are used up.
-pub(super) fn run(baseline: &Baseline<'_>, edits: Vec<Edit>, workers: Workers<'_>) -> SearchResult {
+pub(super) fn run(baseline: &Baseline<'_>, edits: Vec<Edit>, forks: Forks<'_>) -> SearchResult {
     let mut result = SearchResult::default();
     let mut waiting = batches(edits);
     let mut runs_left = RUNS_MAX;
@@ -41,7 +41,7 @@ pub(super) fn run(baseline: &Baseline<'_>, edits: Vec<Edit>, workers: Workers<'_
         let round: Vec<Batch> =
             waiting.extract_if(.., |batch| batch[0].weight == weight).take(runs_left).collect();
         runs_left -= round.len();
-        let verdicts = baseline.subject.map(workers, &round, |batch| is_free(baseline, batch));
+        let verdicts = baseline.subject.map(forks, &round, |batch| is_free(baseline, batch));
         let mut next = Vec::new();
         for (mut batch, is_free) in round.into_iter().zip(verdicts) {
             if is_free {

@@ -10,7 +10,7 @@ mod steps;
 use std::collections::BTreeSet;
 
 use labkit_course::{LabFolder, Submission};
-use labkit_replay::{Workers, for_verdicts, steps_by_task};
+use labkit_replay::{Forks, for_verdicts, steps_by_task};
 use labkit_reports::report::Report;
 use labkit_steps::Step;
 use labkit_text::{Text, text};
@@ -91,7 +91,7 @@ pub(crate) fn try_all(
     lab: &LabFolder,
     covered: &BTreeSet<usize>,
     seeds: u64,
-    workers: Workers<'_>,
+    forks: Forks<'_>,
 ) -> MutantResults {
     let steps = &lab.solution.steps;
     let by_task = steps_by_task(&lab.lab, steps);
@@ -121,7 +121,7 @@ pub(crate) fn try_all(
     all.mutants = mutants.len() as u64;
     all.runs = runs.len() as u64;
     let summarize = |_, report: Report| (report.points >= report.points_max, report.failed());
-    let mut summaries = grade_all(lab, &runs, workers, summarize).into_iter();
+    let mut summaries = grade_all(lab, &runs, forks, summarize).into_iter();
     for (Mutant { id, what, .. }, seeds) in mutants.into_iter().zip(seeds_by_mutant) {
         let mut with_full_marks = Vec::new();
         for (seed, (has_full_marks, failed)) in seeds.into_iter().zip(&mut summaries) {

@@ -19,14 +19,14 @@ mod shortcuts;
 mod tests;
 mod variations;
 
-use labkit_replay::Workers;
+use labkit_replay::Forks;
 
 use crate::subject::Subject;
 
 /// Runs all probes. The subject collects their findings.
-pub(crate) fn run(subject: &Subject<'_>, workers: Workers<'_>) {
+pub(crate) fn run(subject: &Subject<'_>, forks: Forks<'_>) {
     // The pause comes first, because it takes longest.
     let probes: [fn(&Subject<'_>); _] =
         [pause::probe, fakes::probe, shortcuts::probe, guesses::probe, variations::probe];
-    subject.map(workers, &probes, |probe| probe(subject));
+    subject.map(forks, &probes, |probe| probe(subject));
 }

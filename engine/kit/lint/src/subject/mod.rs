@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use labkit_checks::Task;
 use labkit_course::LabFolder;
-use labkit_replay::{SharedStart, Workers, steps_by_task};
+use labkit_replay::{Forks, SharedStart, steps_by_task};
 use labkit_reports::report::{CheckReport, Tables, Verdict};
 use labkit_steps::Step;
 use labkit_text::Text;
@@ -160,23 +160,23 @@ impl<'a> Subject<'a> {
         outcome
     }
 
-    /// Like [`Subject::grade_in`], for the only run of a job in [`Subject::map`]. It needs no further worker.
+    /// Like [`Subject::grade_in`], for the only run of a job in [`Subject::map`]. It needs no further fork.
     pub fn grade_once(&self, steps: Vec<Step>) -> Outcome {
         let outcome = Attempt::new(self.lab, self.index, steps).finish(self.start);
         self.note_run(&outcome);
         outcome
     }
 
-    /// Runs jobs in workers, and adds what they have logged.
+    /// Runs jobs in forks, and adds what they have logged.
     pub fn map<J, T: Serialize + DeserializeOwned>(
         &self,
-        workers: Workers<'_>,
+        forks: Forks<'_>,
         jobs: &[J],
         work: impl Fn(&J) -> T,
     ) -> Vec<T> {
         let mut log = self.log.take();
         let mut results = Vec::new();
-        for (result, logged) in workers.map(jobs, |job| (work(job), self.log.take())) {
+        for (result, logged) in forks.map(jobs, |job| (work(job), self.log.take())) {
             results.push(result);
             log.add(logged);
         }

@@ -1,4 +1,4 @@
-//! Tests the workers, and the runs that share their start in them. These tests run on the main thread.
+//! Tests the forks, and the runs that share their start in them. These tests run on the main thread.
 
 use std::cell::Cell;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -6,7 +6,7 @@ use std::{process, thread};
 
 use labkit_course::{LabFolder, Submission};
 use labkit_lint::{LintOptions, lint_with};
-use labkit_replay::{GradedRun, Grading, Keep, SharedStart, Workers, trusted};
+use labkit_replay::{Forks, GradedRun, Grading, Keep, SharedStart, trusted};
 use labkit_steps::Step;
 use labkit_test_host::seeds;
 use nix::sys::signal::{Signal, raise};
@@ -15,15 +15,15 @@ use serde_json::json;
 use crate::cases::Cases;
 use crate::files::lab;
 
-const TWO: Workers<'static> = Workers { count: 2, ..Workers::ONE };
+const TWO: Forks<'static> = Forks { count: 2, ..Forks::ONE };
 
 pub fn add_to(cases: &mut Cases) {
-    cases.quick("workers::a_job_changes_only_its_own_copy", a_job_changes_only_its_own_copy);
-    cases.quick("workers::the_job_of_a_dead_worker_is_done_again", the_job_of_a_dead_worker_is_done_again);
-    cases.quick("workers::a_process_with_two_threads_has_none", a_process_with_two_threads_has_none);
-    cases.quick("workers::a_shared_start_gives_the_same_report", a_shared_start_gives_the_same_report);
-    cases.quick("workers::any_earlier_difference_ends_the_sharing", any_earlier_difference_ends_the_sharing);
-    cases.quick("workers::lint_has_the_same_result", || check_lint(&lab("session-0/run-a-pod"), true));
+    cases.quick("forks::a_job_changes_only_its_own_copy", a_job_changes_only_its_own_copy);
+    cases.quick("forks::the_job_of_a_dead_fork_is_done_again", the_job_of_a_dead_fork_is_done_again);
+    cases.quick("forks::a_process_with_two_threads_has_none", a_process_with_two_threads_has_none);
+    cases.quick("forks::a_shared_start_gives_the_same_report", a_shared_start_gives_the_same_report);
+    cases.quick("forks::any_earlier_difference_ends_the_sharing", any_earlier_difference_ends_the_sharing);
+    cases.quick("forks::lint_has_the_same_result", || check_lint(&lab("session-0/run-a-pod"), true));
 }
 
 fn a_job_changes_only_its_own_copy() {
@@ -37,12 +37,12 @@ fn a_job_changes_only_its_own_copy() {
     assert_eq!(sum.get(), 300);
 }
 
-fn the_job_of_a_dead_worker_is_done_again() {
+fn the_job_of_a_dead_fork_is_done_again() {
     let original = process::id();
     let work = |job: &u32| {
         match job {
             1 if process::id() != original => raise(Signal::SIGKILL).unwrap(),
-            2 if process::id() != original => panic!("only in a worker"),
+            2 if process::id() != original => panic!("only in a fork"),
             _ => {}
         }
         (*job, process::id() == original)
@@ -51,7 +51,7 @@ fn the_job_of_a_dead_worker_is_done_again() {
 }
 
 fn a_process_with_two_threads_has_none() {
-    let ids = thread::scope(|scope| scope.spawn(|| Workers::ONE.map(&[()], |()| process::id())).join());
+    let ids = thread::scope(|scope| scope.spawn(|| Forks::ONE.map(&[()], |()| process::id())).join());
     assert_eq!(ids.unwrap(), [process::id()]);
 }
 
@@ -77,7 +77,7 @@ fn a_shared_start_gives_the_same_report() {
     for (submission, first_step) in [(&lab.solution, 6), (&without_scaling, 6), (&with_two_replicas, 1)] {
         let (alone, _) = report_and_first_step(submission, &|grading| grading.run(Keep::Report));
         let shared =
-            Workers::ONE.map(&[()], |()| report_and_first_step(submission, &|grading| start.finish(grading)));
+            Forks::ONE.map(&[()], |()| report_and_first_step(submission, &|grading| start.finish(grading)));
         assert_eq!(shared, [(alone, first_step)]);
     }
 }
@@ -115,19 +115,19 @@ pub fn check_submissions(lab: &LabFolder) {
     check_lint(lab, seeds(1, 1) > 1);
 }
 
-/// Lint has the same result with workers as on a second thread, where each run begins with the boot.
+/// Lint has the same result with forks as on a second thread, where each run begins with the boot.
 fn check_lint(lab: &LabFolder, varies_solution: bool) {
     let lint = || {
         let options = LintOptions {
             seeds: 1,
             mutants: varies_solution,
             probes: varies_solution,
-            workers: 2,
+            forks: 2,
             progress: &|_| {},
             sandbox: None,
         };
         json!(lint_with(lab, options))
     };
-    let with_workers = lint();
-    assert_eq!(with_workers, thread::scope(|scope| scope.spawn(lint).join().unwrap()));
+    let with_forks = lint();
+    assert_eq!(with_forks, thread::scope(|scope| scope.spawn(lint).join().unwrap()));
 }

@@ -16,13 +16,13 @@ use serde::de::DeserializeOwned;
 /// The kernel counts a thread for a moment after it was joined.
 const THREAD_EXIT_TIME: Duration = Duration::from_millis(1);
 
-pub(super) enum Fork {
-    Original(Worker),
+pub(super) enum Side {
+    Original(Fork),
     Copy(Reply),
 }
 
 /// A copy, as its original sees it.
-pub(super) struct Worker {
+pub(super) struct Fork {
     id: Pid,
     result: PipeReader,
 }
@@ -31,7 +31,7 @@ pub(super) struct Worker {
 pub(super) struct Reply(PipeWriter);
 
 /// Returns twice, or else `None`.
-pub(super) fn fork() -> Option<Fork> {
+pub(super) fn fork() -> Option<Side> {
     if watchdog::end_thread() {
         std::thread::sleep(THREAD_EXIT_TIME);
     }
@@ -41,22 +41,21 @@ pub(super) fn fork() -> Option<Fork> {
     let (reader, writer) = io::pipe().ok()?;
     // SAFETY: there is no other thread, so the copy inherits no lock that nobody would release.
     match unsafe { nix::unistd::fork() }.ok()? {
-        ForkResult::Parent { child } => Some(Fork::Original(Worker { id: child, result: reader })),
-        ForkResult::Child => Some(Fork::Copy(Reply(writer))),
+        ForkResult::Parent { child } => Some(Side::Original(Fork { id: child, result: reader })),
+        ForkResult::Child => Some(Side::Copy(Reply(writer))),
     }
 }
 
-/// Waits until a worker has finished its job or has ended, and returns its position.
-pub(super) fn first_to_answer<'a>(workers: impl Iterator<Item = &'a Worker>) -> usize {
-    let mut pipes: Vec<_> =
-        workers.map(|worker| PollFd::new(worker.result.as_fd(), PollFlags::POLLIN)).collect();
-    // After an error, the caller waits for the first worker, which costs only time.
+/// Waits until a fork has finished its job or has ended, and returns its position.
+pub(super) fn first_to_answer<'a>(forks: impl Iterator<Item = &'a Fork>) -> usize {
+    let mut pipes: Vec<_> = forks.map(|fork| PollFd::new(fork.result.as_fd(), PollFlags::POLLIN)).collect();
+    // After an error, the caller waits for the first fork, which costs only time.
     let _ = poll(&mut pipes, PollTimeout::NONE);
     pipes.iter().position(|pipe| pipe.any() == Some(true)).unwrap_or(0)
 }
 
-impl Worker {
-    /// Waits for the end of the worker. Returns `None` if it has failed.
+impl Fork {
+    /// Waits for the end of the fork. Returns `None` if it has failed.
     pub fn result<T: DeserializeOwned>(mut self) -> Option<T> {
         let mut json = Vec::new();
         let read = self.result.read_to_end(&mut json);

@@ -2,24 +2,24 @@
 
 #![expect(dead_code, reason = "it has the interface of `process`")]
 
-pub(super) enum Fork {
-    Original(Worker),
+pub(super) enum Side {
+    Original(Fork),
     Copy(Reply),
 }
 
-pub(super) enum Worker {}
+pub(super) enum Fork {}
 
 pub(super) enum Reply {}
 
-pub(super) fn fork() -> Option<Fork> {
+pub(super) fn fork() -> Option<Side> {
     None
 }
 
-pub(super) fn first_to_answer<'a>(_: impl Iterator<Item = &'a Worker>) -> usize {
+pub(super) fn first_to_answer<'a>(_: impl Iterator<Item = &'a Fork>) -> usize {
     0
 }
 
-impl Worker {
+impl Fork {
     pub fn result<T>(self) -> Option<T> {
         match self {}
     }
