@@ -39,12 +39,17 @@ export async function* preview(computer, size) {
   await order(wall, "penalty", { seen: null, penalty: { percentPerDay: 10 } });
   await computer.becomeIdle();
   const seen = { due: null, weight: null };
-  const deadline = { lab: OWN_LAB, seen, terms: { ...seen, due: "2020-01-01T00:00:00Z" }, timeZone: "UTC" };
-  const seconds = await computer.time(async () => {
-    const changed = await order(wall, "preview", { path: "deadline", body: deadline });
-    if (changed.length !== count) throw new Error(`the deadline changes ${changed.length} of ${count} grades`);
-  });
-  yield { wait: "the wall's preview of a deadline", input: `${count} students`, seconds };
+  for (const { due, late } of [
+    { due: "2100-01-01T00:00:00Z", late: 0 },
+    { due: "2020-01-01T00:00:00Z", late: count },
+  ]) {
+    const deadline = { lab: OWN_LAB, seen, terms: { ...seen, due }, timeZone: "UTC" };
+    const seconds = await computer.time(async () => {
+      const changed = await order(wall, "preview", { path: "deadline", body: deadline });
+      if (changed.length !== late) throw new Error(`the deadline changes ${changed.length} grades, not ${late}`);
+    });
+    yield { wait: "the wall's preview of a deadline", input: `${count} students, ${late} of them late`, seconds };
+  }
 }
 
 /** @param {User} instructor @param {import("./main.js").Size} size */

@@ -91,6 +91,18 @@ fn a_changed_policy_chooses_again() {
 }
 
 #[test]
+fn work_that_stays_on_time_is_not_replayed_for_a_changed_policy() {
+    let home = class();
+    Student::new("keys").put("a", 9, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "9").err_has(&["[1/1]"]);
+    write_policy(&home, 5, "{student: 1001, lab: keys, due: 2020-03-02}");
+    assert!(!check(&home, GRADE_CLASS, "9").err.contains("[1/1]"));
+    write_policy(&home, 100, "");
+    home.write("fall/grading.yaml", home.read("fall/grading.yaml").replace("2020-03-01", "2020-02-01"));
+    check(&home, GRADE_CLASS, "0").err_has(&["[1/1]"]);
+}
+
+#[test]
 fn late_practice_does_not_make_finished_work_late() {
     let home = class();
     write_policy(&home, 0, "");

@@ -144,6 +144,7 @@ fn store(
         warnings,
         question,
         upload_digest,
+        last_arrival,
         ..
     } = assessment;
     let mut questions = Vec::from_iter(question);
@@ -205,7 +206,8 @@ fn store(
     if outcome == Outcome::Absent {
         graded.tasks.clear();
     }
-    let reports = Reports { report: &report, claim: claim.as_ref(), picture: picture.as_deref(), kept };
+    let reports =
+        Reports { report: &report, claim: claim.as_ref(), picture: picture.as_deref(), kept, last_arrival };
     let error = results.and_then(|results| results.write_reports(submitted, &mut graded, &reports).err());
     (graded, error)
 }

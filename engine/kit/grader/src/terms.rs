@@ -39,6 +39,26 @@ pub struct Terms {
 }
 
 impl Terms {
+    /// Whether work gets the result that it has got under `earlier` terms. `last_arrival` is the time of its last version.
+    /// Another deadline or penalty changes nothing for work that is on time under both.
+    pub(crate) fn give_same_result(&self, earlier: &Terms, last_arrival: Option<Timestamp>) -> bool {
+        let is_on_time = |terms: &Terms| last_arrival.is_some_and(|time| terms.days_late_at(time) == 0);
+        let Terms { due, extension, late, .. } = *earlier;
+        self == earlier
+            || (is_on_time(self)
+                && is_on_time(earlier)
+                && Terms { due, extension, late, ..self.clone() } == *earlier)
+    }
+
+    /// The time of the last version. An exam has none, and neither has work that competes with a separate file, because
+    /// other times matter there.
+    pub(crate) fn last_arrival(&self, candidates: &[Candidate]) -> Option<Timestamp> {
+        if self.is_exam(candidates) || self.upload_digest.is_some() {
+            return None;
+        }
+        candidates.iter().filter_map(|candidate| self.time(candidate)).max()
+    }
+
     /// Whether the work is graded as an exam. The deadlines on the class server's receipts tell, if there are any;
     /// otherwise the latest version does.
     pub(crate) fn is_exam(&self, candidates: &[Candidate]) -> bool {
@@ -89,8 +109,11 @@ impl Terms {
     }
 
     fn days_late(&self, candidate: &Candidate) -> u32 {
-        let due = deadline([self.due, self.extension]);
-        due.zip(self.time(candidate)).map_or(0, |(due, time)| days_late(due, time, self.late))
+        self.time(candidate).map_or(0, |time| self.days_late_at(time))
+    }
+
+    fn days_late_at(&self, time: Timestamp) -> u32 {
+        deadline([self.due, self.extension]).map_or(0, |due| days_late(due, time, self.late))
     }
 
     /// The time at which a version counts as submitted.

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::Timestamp;
 use labkit_reports::report::{
     Divergence, Doubt, FailedReplay, Gains, Outcome, Question, Report, Source, UnconfirmedClaim,
     UncountedReason, UncountedWork, WorkChoice,
@@ -44,6 +45,8 @@ pub struct Assessment {
     pub question: Option<Question>,
     /// The digest of a separately submitted file, if that counts.
     pub upload_digest: Option<String>,
+    /// See [`Terms::last_arrival`].
+    pub last_arrival: Option<Timestamp>,
     /// The share of its points that the result keeps after the late penalty.
     share: f64,
     /// The version that counts, if it has a penalty. It is listed if a separate file with fewer points displaces it.
@@ -208,7 +211,7 @@ fn assess_decision(
             }
         }
     }
-    Assessment { choice: Some(choice), ..assessment }
+    Assessment { choice: Some(choice), last_arrival: terms.last_arrival(&history.candidates), ..assessment }
 }
 
 /// Asks about the points that a history claims. They include those of its finished tasks.
@@ -264,6 +267,7 @@ impl Assessment {
             warnings: Vec::new(),
             question: None,
             upload_digest: None,
+            last_arrival: None,
             share: 1.0,
             late_version: None,
             written: Written::default(),

@@ -118,7 +118,7 @@ impl Results {
         for (submitted, stored) in submissions.into_iter().zip(reports) {
             let has_changed = stored.made_with.lab_digest != self.made_with.lab_digest
                 || !stored.made_with.release.is_current()
-                || stored.terms != submitted.terms;
+                || !submitted.terms.give_same_result(&stored.terms, stored.last_arrival);
             let needs_retry = stored.graded.needs_retry() && !rules.settles(&class.lab, &submitted.student);
             if has_changed || needs_retry {
                 self.digests

@@ -19,6 +19,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use earlier::NameInDownload;
+use jiff::Timestamp;
 use labkit_course::LabFolder;
 use labkit_course::variants::starting_seed;
 use labkit_files::FileChange;
@@ -120,6 +121,7 @@ pub(crate) struct Reports<'a> {
     pub claim: Option<&'a Claim>,
     pub picture: Option<&'a str>,
     pub kept: Option<&'a Kept>,
+    pub last_arrival: Option<Timestamp>,
 }
 
 /// A student's JSON report, for writing.
@@ -137,6 +139,9 @@ struct ReportToWrite<'a> {
     claim: Option<&'a Claim>,
     #[serde(skip_serializing_if = "Option::is_none")]
     terms: Option<&'a Terms>,
+    /// See [`Terms::last_arrival`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_arrival: Option<Timestamp>,
     /// JavaScript and jq round integers above 2^53.
     seed_text: String,
     graded: &'a GradedSubmission,
@@ -156,6 +161,7 @@ struct StoredReport {
     claim: Option<Claim>,
     #[serde(default)]
     terms: Terms,
+    last_arrival: Option<Timestamp>,
     graded: GradedSubmission,
 }
 
@@ -312,6 +318,7 @@ impl Results {
             aliases: &submitted.aliases,
             claim: reports.claim,
             terms: (submitted.terms != Terms::default()).then_some(&submitted.terms),
+            last_arrival: reports.last_arrival,
             seed_text: graded.seed.to_string(),
             graded,
             report: reports.report,
@@ -322,8 +329,16 @@ impl Results {
     /// Looks up the grade of an earlier run. If it is still valid, its stored reports are brought up to date.
     pub(crate) fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
         let path = self.report_path(&submitted.student, "json");
-        let Some(StoredReport { made_with, submission_digest, aliases, claim, terms, mut graded, .. }) =
-            read_if_valid(&path)
+        let Some(StoredReport {
+            made_with,
+            submission_digest,
+            aliases,
+            claim,
+            terms,
+            last_arrival,
+            mut graded,
+            ..
+        }) = read_if_valid(&path)
         else {
             return EarlierGrade::Missing;
         };
@@ -348,7 +363,7 @@ impl Results {
         if made_with != self.made_with || !is_same_student || !has_same_variants {
             return EarlierGrade::InputsChanged;
         }
-        if terms != submitted.terms {
+        if !submitted.terms.give_same_result(&terms, last_arrival) {
             return EarlierGrade::TermsChanged;
         }
         if graded.needs_retry() || self.waiting_report(&graded.student).is_some() {
