@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use http::Method;
+use labkit_replay::{GradeOptions, grade};
 use labkit_reports::report::{Report, Verdict};
 use labkit_sim::Pace;
 use serde_json::json;
@@ -117,6 +118,27 @@ fn a_task_with_a_time_window_is_done_at_once_and_stays_done() {
         session.export().await
     });
     assert_eq!(grade_file(&lab, &submission, 1).points, 1);
+}
+
+#[test]
+fn the_failures_of_a_skipped_task_need_no_second_look_ahead() {
+    let second_task = task(&["has: pod/other"]).replace("id: one", "id: two");
+    let lab = lab_from_yaml(CLUSTER, " []", &(task(&["runs: pod/web"]) + &second_task), " []");
+    let (submission, snapshot) = in_session(&lab, Pace::Virtual, 1, async |session| {
+        let init = json!({"name": "init", "image": "busybox", "command": ["sleep", "30"]});
+        let spec = json!({"initContainers": [init], "containers": [{"name": "web", "image": "nginx"}]});
+        wait(5).await;
+        send(session, Method::POST, PODS, json!({"metadata": {"name": "web"}, "spec": spec})).await;
+        session.next().await.unwrap();
+        (session.export().await, session.snapshot(1))
+    });
+    let points_with = |live_verdicts| {
+        grade(&lab, &submission, &GradeOptions { seed: 1, live_verdicts, ..GradeOptions::default() }).points
+    };
+    assert_eq!(snapshot.final_verdicts(), [(0, vec![Verdict::Passed])].into());
+    assert_eq!(points_with(snapshot.final_verdicts()), 1);
+    // No live lab would give this verdict. It shows that the replay has not waited for the pod.
+    assert_eq!(points_with([(0, vec![Verdict::Failed])].into()), 0);
 }
 
 #[test]

@@ -250,9 +250,7 @@ impl<'a> Job<'a> {
             student: arguments.student.clone(),
             // start/ contains open questions. Their answers must not be revealed.
             reveal_answers: self.name == "solution" && !self.is_students,
-            live_seeds_only: false,
-            skips_timeline: false,
-            has_all_refusals: false,
+            ..GradeOptions::default()
         }
     }
 

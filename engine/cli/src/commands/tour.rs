@@ -8,7 +8,7 @@ use labkit_commands::check::{finding_lines, row};
 use labkit_course::{LabFolder, load_lab};
 use labkit_live::readme::{Folds, Part, Readme};
 use labkit_local::course_files::EmbeddedFiles;
-use labkit_replay::{GradeOptions, grade};
+use labkit_replay::{grade, trusted};
 use labkit_reports::report::Report;
 use labkit_screen::layout::{pad, truncate};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
@@ -38,17 +38,7 @@ pub struct TourArguments {
 pub fn run(screen: &Screen, global: &Global, arguments: &TourArguments) -> Outcome {
     let lab = load_lab(&EmbeddedFiles::of(&TOUR), "")
         .map_err(|problems| Failure { exit: Exit::Bug, ..Failure::diagnostics(problems) })?;
-    let options = GradeOptions {
-        seed: SEED,
-        trusted: true,
-        submission: "tour".to_owned(),
-        reveal_answers: true,
-        live_seeds_only: false,
-        skips_timeline: false,
-        has_all_refusals: false,
-        student: None,
-    };
-    let report = grade(&lab, &lab.start, &options);
+    let report = grade(&lab, &lab.start, &trusted("tour", SEED));
     if screen.json {
         screen.print(report.to_json());
     } else {

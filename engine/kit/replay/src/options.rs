@@ -1,5 +1,8 @@
 //! The options of a graded run that decide its report.
 
+use std::collections::BTreeMap;
+
+use labkit_reports::report::Verdict;
 use serde::{Deserialize, Serialize};
 
 /// Options for grading.
@@ -20,6 +23,9 @@ pub struct GradeOptions {
     pub skips_timeline: bool,
     /// Work of an earlier edition is refused what the current one refuses.
     pub has_all_refusals: bool,
+    /// The final verdicts that a live lab has given, by the index of the task. Its judge has looked ahead in a replay of
+    /// the same work, so a task that ends with the same verdicts needs no further replay for its failures.
+    pub live_verdicts: BTreeMap<usize, Vec<Verdict>>,
 }
 
 /// Options for one of the course's own submissions. Only the lab's author sees the report.

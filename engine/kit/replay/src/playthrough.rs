@@ -165,7 +165,14 @@ impl State {
     async fn judge(&mut self, run: &Arc<Run>, script: &Arc<Script>, index: usize) -> Vec<CheckReport> {
         let task = &script.lab.tasks[index];
         let watches = std::mem::take(&mut self.replay.watches);
-        let present = judge_present(run, script, index, &watches).await;
+        let mut present = judge_present(run, script, index, &watches).await;
+        if let Some(known) = script.options.live_verdicts.get(&index)
+            && verdicts(task, present.clone(), run.audience()).iter().map(|check| &check.verdict).eq(known)
+        {
+            for judged in &mut present {
+                judged.is_final |= !judged.passed;
+            }
+        }
         if !needs_look_ahead(run, task, &present) {
             return verdicts(task, present, run.audience());
         }

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use labkit_book::{ReferenceRun, Runs};
 use labkit_course::LabFolder;
 use labkit_files::Cache;
-use labkit_replay::{GradeOptions, Grading, Keep};
+use labkit_replay::{Grading, Keep, trusted};
 use labkit_screen::Screen;
 
 use crate::progress_bar::Progress;
@@ -75,16 +75,7 @@ pub(super) fn grade_solutions(
 }
 
 fn grade_solution(lab: &LabFolder) -> ReferenceRun {
-    let options = GradeOptions {
-        seed: SEED,
-        trusted: true,
-        submission: "solution".to_owned(),
-        reveal_answers: true,
-        live_seeds_only: false,
-        skips_timeline: false,
-        has_all_refusals: false,
-        student: None,
-    };
+    let options = trusted("solution", SEED);
     let (report, excerpt) =
         Grading::of(lab, &lab.solution, &options).run(Keep::Picture).into_excerpt(lab, &options);
     ReferenceRun::new(report, excerpt)

@@ -1,10 +1,12 @@
 //! Grades the work in a running lab as the instructor will, and reports work that a submission cannot contain.
 
+use std::collections::BTreeMap;
+
 use labkit_course::{MemoryFiles, Submission};
 use labkit_notation::FILE_BYTES_MAX;
 use labkit_notation::diagnostic::render_plain;
 use labkit_replay::GradeOptions;
-use labkit_reports::report::{Divergence, Report};
+use labkit_reports::report::{Divergence, Report, Verdict};
 use labkit_screen::Failure;
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
@@ -40,7 +42,8 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
         }
     }
     let text = Release::current().to_yaml_comment() + &submission.to_yaml();
-    let graded = grade_text(live, &text, live.session.variant_seed()).await?;
+    let live_verdicts = live.session.snapshot_without_digest().final_verdicts();
+    let graded = grade_text(live, &text, live.session.variant_seed(), live_verdicts).await?;
     let mut lost = lost_points(&shown, &graded, left_out(live));
     if !lost.is_empty() {
         // A state that does not last is no fault of the recording.
@@ -50,13 +53,23 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
 }
 
 /// Grades the submission as `labkit run` does, but without a timeline.
-pub(super) async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Failure> {
+pub(super) async fn grade_text(
+    live: &LiveLab,
+    text: &str,
+    seed: u64,
+    live_verdicts: BTreeMap<usize, Vec<Verdict>>,
+) -> Result<Report, Failure> {
     let files = MemoryFiles([("submission.yaml".to_owned(), text.as_bytes().to_vec())].into());
     let submission = load_submission(&files, "", &live.options.lab.lab).map_err(|problems| {
         Failure::bug(format!("the submission: {}", render_plain(&problems, Language::En)))
     })?;
-    let options =
-        GradeOptions { seed, live_seeds_only: true, skips_timeline: true, ..GradeOptions::default() };
+    let options = GradeOptions {
+        seed,
+        live_seeds_only: true,
+        skips_timeline: true,
+        live_verdicts,
+        ..GradeOptions::default()
+    };
     live.host.machine().grade(live.options.lab.clone(), submission, options).await
 }
 

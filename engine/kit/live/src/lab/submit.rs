@@ -173,10 +173,12 @@ async fn grade_version(live: &LiveLab, version: Version) -> Result<GradedVersion
     let lab = &live.options.lab;
     let journal = live.options.journal_of(version)?;
     let variant_seed = journal.snapshot.seed;
+    let has_same_checks = journal.header.grading_digest == grading_digest(&lab.lab);
+    let live_verdicts = if has_same_checks { journal.snapshot.final_verdicts() } else { BTreeMap::new() };
     let mut submission = journal.snapshot.into_submission(&lab.lab, live.options.student());
     submission.answers.retain(|id, _| lab.lab.tasks.iter().any(|task| lab.lab.asks(task, id)));
     let text = Release::current().to_yaml_comment() + &submission.to_yaml();
-    let graded = grade_text(live, &text, variant_seed).await?;
+    let graded = grade_text(live, &text, variant_seed, live_verdicts).await?;
     live.options.work.lock().replays.insert(version, labkit_work::Replay::Points(graded.points));
     let replay = Replay { submission, text, graded, lost: Vec::new() };
     Ok(GradedVersion { replay, variant_seed, left_out: BTreeMap::new() })

@@ -8,7 +8,7 @@ use labkit_course::{EarlierRun, KeySeed};
 use labkit_notation::duration::millis;
 use labkit_replay::RecordedAnswer;
 use labkit_reports::exam_attempt::ExamAttempt;
-use labkit_reports::report::{CheckReport, StepOutcome};
+use labkit_reports::report::{CheckReport, StepOutcome, Verdict};
 use labkit_run::state::TryLog;
 use labkit_sim::Edition;
 use labkit_steps::{Step, TimedStep};
@@ -119,6 +119,12 @@ impl Snapshot {
 
     pub fn steps_mut(&mut self) -> impl Iterator<Item = &mut Step> {
         self.steps.iter_mut().map(|recorded| &mut recorded.step)
+    }
+
+    /// The verdicts of the finished tasks, by their indexes.
+    pub fn final_verdicts(&self) -> BTreeMap<usize, Vec<Verdict>> {
+        let verdicts = |checks: &[CheckReport]| checks.iter().map(|check| check.verdict).collect();
+        self.done.iter().map(|(index, checks)| (*index, verdicts(checks))).collect()
     }
 
     /// The steps that were not refused.
