@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_course::{Files, LabFolder, MemoryFiles, load_course, load_lab};
+use labkit_course::{Examples, Files, LabFolder, MemoryFiles, load_course, load_lab};
 use labkit_live::session::load_submission;
 use labkit_notation::diagnostic::{Diagnostic, render_plain};
 use labkit_text::Language;
@@ -75,7 +75,7 @@ fn problems_of_a_course_and_its_labs_are_reported_together() {
         \x20 - {id: session-1, title: {en: One, ko: 하나}, labs: [good, gone]}\n\
         \x20 - {id: session-1, title: {en: Two, ko: 둘}, labs: [good]}\n";
     files.0.insert("course.yaml".into(), course.into());
-    let problems = load_course(&files).unwrap_err();
+    let problems = load_course(&files, Examples::Load).unwrap_err();
     let messages: Vec<String> = problems.iter().map(ToString::to_string).collect();
     for expected in [
         ("course.yaml:5:", "there is no lab in gone: no such file"),

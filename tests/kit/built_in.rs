@@ -2,8 +2,8 @@
 
 use labkit_course::page::{Page, mentions};
 use labkit_course::{
-    BuiltInCourse, Files, LoadedCourse, Lock, MemoryFiles, files_below, load_course, load_course_file,
-    load_drills, load_lab, load_outline, renamed_copy, with_built_in,
+    BuiltInCourse, Examples, Files, LoadedCourse, Lock, MemoryFiles, files_below, load_course,
+    load_course_file, load_drills, load_lab, load_outline, renamed_copy, with_built_in,
 };
 use labkit_notation::diagnostic::{Diagnostic, render_plain};
 use labkit_text::Language;
@@ -23,7 +23,7 @@ fn course_file(fields: &str) -> MemoryFiles {
 }
 
 fn try_load(files: MemoryFiles) -> Result<LoadedCourse, Vec<Diagnostic>> {
-    load_course(with_built_in(Box::new(files), built_in())?.as_ref())
+    load_course(with_built_in(Box::new(files), built_in())?.as_ref(), Examples::Load)
 }
 
 #[track_caller]

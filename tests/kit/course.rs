@@ -61,7 +61,7 @@ fn work_on_a_released_lab_can_be_continued() {
 
 #[test]
 fn the_page_on_teaching_has_the_labs_and_minutes_of_each_session() {
-    let course = labkit_course::load_course(&crate::course_files()).unwrap();
+    let course = labkit_course::load_course(&crate::course_files(), labkit_course::Examples::Load).unwrap();
     for language in ["en", "ko"] {
         let path =
             format!("{}/../../book/src/{language}/instructors/teaching.md", env!("CARGO_MANIFEST_DIR"));

@@ -48,7 +48,7 @@ use labkit_test_translations as _;
 use std::path::{Path, PathBuf};
 
 use labkit_cluster::Cluster;
-use labkit_course::{Files, LabFolder, MemoryFiles, Submission, load_course, load_lab};
+use labkit_course::{Examples, Files, LabFolder, MemoryFiles, Submission, load_course, load_lab};
 use labkit_lint::{LintOptions, LintResult, lint_with};
 use labkit_live::session::Session;
 use labkit_notation::diagnostic::render_plain;
@@ -95,7 +95,7 @@ fn guided_lab(path: &str) -> LabFolder {
 
 /// Loads all labs of the course.
 fn labs() -> Vec<LabFolder> {
-    let course = load_course(&course_files())
+    let course = load_course(&course_files(), Examples::Load)
         .unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, Language::En)));
     course.labs.into_values().collect()
 }

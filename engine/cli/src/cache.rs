@@ -1,4 +1,4 @@
-//! The user's cache, which has the results of lint and the runs and pages of books.
+//! The user's cache, which has the results of lint, the runs for books, and a note about each book that was built.
 //!
 //! Invariant: no grade comes from it. Only `labkit lint` and `labkit book` use it.
 

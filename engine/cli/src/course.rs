@@ -3,11 +3,12 @@
 use std::path::PathBuf;
 
 use labkit_commands::arguments::LabSelector;
+use labkit_course::Examples;
 use labkit_course::drills::Drills;
 use labkit_local::class_client::memberships;
 use labkit_local::course_files::{
-    OpenCourse, Outline, SelectedLab, course_drills, course_folder, course_key, course_lab_names,
-    course_outline, find_labs, open_course,
+    CourseSource, OpenCourse, Outline, SelectedLab, course_drills, course_folder, course_key,
+    course_lab_names, course_outline, find_labs, open_course,
 };
 use labkit_local::storage::CourseKey;
 use labkit_local::storage::running::find_lab;
@@ -15,8 +16,8 @@ use labkit_screen::Failure;
 
 use crate::arguments::Global;
 
-pub fn open(global: &Global) -> Result<OpenCourse, Failure> {
-    open_course(global.course.as_deref())
+pub fn open(global: &Global, examples: Examples) -> Result<OpenCourse, Failure> {
+    open_course(&CourseSource::find(global.course.as_deref())?, examples)
 }
 
 /// Like [`open`], but faster. The labs can only be listed.

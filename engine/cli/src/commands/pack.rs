@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_course::{LabEntry, LabFolder};
+use labkit_course::{Examples, LabEntry, LabFolder};
 use labkit_handout::{StudentCourse, exam_warnings, only_exam};
 use labkit_local::course_files::{
     EmbeddedFiles, OpenCourse, course_files, how_to_release, report_withheld, require_submissions,
@@ -47,7 +47,7 @@ struct JsonOutput<'a> {
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
-    let whole = course::open(global)?;
+    let whole = course::open(global, Examples::Skip)?;
     let wanted = if arguments.exam && arguments.labs.is_empty() {
         only_exam(&whole.loaded.course)?.into_iter().collect()
     } else {

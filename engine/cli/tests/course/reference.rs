@@ -1,6 +1,6 @@
 //! Another course can refer to a built-in lab.
 
-use labkit_course::{BuiltInCourse, LabFolder, MemoryFiles, load_course, with_built_in};
+use labkit_course::{BuiltInCourse, Examples, LabFolder, MemoryFiles, load_course, with_built_in};
 
 use crate::files::{CourseFiles, valid};
 
@@ -22,5 +22,5 @@ fn refer_to(lab: &LabFolder, field: &str) -> LabFolder {
     let text = format!("apiVersion: labkit.dev/v1\nkind: Course\ntitle: Mine\nsessions: [{session}]\n");
     let files = MemoryFiles([("course.yaml".to_owned(), text.into_bytes())].into());
     let files = valid(with_built_in(Box::new(files), BuiltInCourse::new(Box::new(CourseFiles))));
-    valid(load_course(files.as_ref())).labs.remove(&format!("builtin/{name}")).unwrap()
+    valid(load_course(files.as_ref(), Examples::Load)).labs.remove(&format!("builtin/{name}")).unwrap()
 }

@@ -196,15 +196,53 @@ fn a_book_is_the_same_with_and_without_the_cache() {
     assert!(!run(&home, &build).err.contains("Two replicas"));
     let from_stored_run = take_book();
 
-    let entries = || fs::read_dir(cache_folder(&home)).unwrap().count();
-    assert_eq!(entries(), 3, "one run, and the pages of two books");
-    let cached = run(&home, &build);
-    assert_eq!(entries(), 3);
-    let from_stored_pages = take_book();
+    run(&home, &build);
+    let unchanged = run(&home, &build);
+    let left_alone = take_book();
 
-    assert_eq!(run_without_cache(&home, &build).out, cached.out);
+    assert_eq!(run_without_cache(&home, &build).out, unchanged.out);
     let computed = take_book();
-    assert!(from_stored_run == computed && from_stored_pages == computed);
+    assert!(from_stored_run == computed && left_alone == computed);
+}
+
+#[test]
+fn a_book_is_built_again_after_a_change_of_any_input() {
+    let home = course(&["alpha", "beta"]);
+    let build = "book build --out site";
+    // A build needs a temporary folder, so only a command that has nothing to do succeeds without one.
+    let is_up_to_date = |line: &str| home.run_with("TMPDIR", "/dev/null", &words(line)).code == Some(0);
+    let check = |input: &str| {
+        assert!(!is_up_to_date(build), "{input}");
+        let built = run(&home, build);
+        assert!(is_up_to_date(build), "{input}");
+        built
+    };
+    check("an empty cache");
+    run(&home, "book build --out labs/site");
+    assert!(is_up_to_date("book build --out labs/site"), "the book is no change of its course");
+    home.write("labs/notes.txt.bak", "");
+    run(&home, build);
+    home.write("labs/notes.txt.bak", "a file that nothing reads");
+    assert!(is_up_to_date(build));
+    assert!(!is_up_to_date("book build --out site --student") && !is_up_to_date(BUILD));
+
+    replace(&home, "labs/alpha/given.yaml", "name: given", "name: other");
+    check("a file that a lab refers to");
+    home.write("labs/chapters/rules.md", "# Rules\n\n![](../plan.svg)\n");
+    home.write("labs/plan.svg", "<svg/>");
+    check("a new chapter");
+    home.write("labs/plan.svg", "<svg></svg>");
+    check("a picture");
+    replace(&home, "labs/course.yaml", "beta", "{lab: beta, released: false}");
+    check("course.yaml");
+    fs::remove_file(home.path().join("site/en/index.html")).unwrap();
+    check("a file of the book");
+    run(&home, BUILD);
+    check("another book in the folder");
+
+    home.write("labs/alpha/README.KO.md", "");
+    let warned = check("a page with a warning").err_has(&["README.KO.md"]);
+    assert!(run(&home, build).err.contains("README.KO.md") && warned.out.contains("Left out beta"));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The readers of a book, and the course that they get.
 
 use jiff::Timestamp;
+use labkit_course::drills::Drills;
 use labkit_course::{Availability, Files, LabEntry, LoadedCourse, Page};
 use labkit_handout::StudentCourse;
 use labkit_text::Language;
@@ -19,6 +20,7 @@ pub struct WholeCourse<'a> {
     pub files: &'a dyn Files,
     /// The pages beside `course.yaml`.
     pub pages: &'a [Page],
+    pub drills: Option<&'a Drills>,
     /// The book marks what students do not have at this time.
     pub now: Timestamp,
 }
@@ -35,6 +37,13 @@ impl<'a> Audience<'a> {
         match self {
             Audience::Students(copy) => copy.files(),
             Audience::Lecturer(whole) => whole.files,
+        }
+    }
+
+    pub fn drills(self) -> Option<&'a Drills> {
+        match self {
+            Audience::Students(copy) => copy.drills(),
+            Audience::Lecturer(whole) => whole.drills,
         }
     }
 

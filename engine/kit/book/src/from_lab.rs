@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_checks::Task;
-use labkit_course::drills::Drills;
 use labkit_course::syllabus::Syllabus;
 use labkit_course::translations::choose;
 use labkit_course::{Availability, Lab, LabEntry, LabFolder, Page};
@@ -27,7 +26,6 @@ pub(crate) struct BookInput<'a> {
     pub is_custom_course: bool,
     pub runs: &'a Runs,
     pub program: crate::Program<'a>,
-    drills: Option<Drills>,
     syllabus: Syllabus,
 }
 
@@ -41,10 +39,8 @@ impl<'a> BookInput<'a> {
     ) -> BookInput<'a> {
         let course = audience.course();
         let files = audience.files();
-        // Drills that do not load are left out of the book; `labkit lint` reports their problems.
-        let drills = labkit_course::load_drills(files).ok().flatten();
         let syllabus = Syllabus::of(files, &course.course, |folder| Some(&course.labs.get(folder)?.lab));
-        BookInput { audience, is_custom_course, runs, program, drills, syllabus }
+        BookInput { audience, is_custom_course, runs, program, syllabus }
     }
 }
 
@@ -59,7 +55,7 @@ pub(crate) fn contents(
     let files = input.audience.files();
     let mut builder = PageBuilder { input, language, places: places(input), files: BTreeMap::new() };
     let sessions = builder.sessions();
-    let drills = input.drills.as_ref();
+    let drills = input.audience.drills();
     let exam = drills.and_then(|drills| drills.exam.as_ref());
     let course_page = CoursePage {
         title: course.course.title.in_language(language),

@@ -13,7 +13,7 @@
 //! - `links`: copies the files that pages link to.
 //! - `chapters`: completes the book in one language. `custom_course` adapts it to a course other than labkit's own.
 //! - `site`: writes the books of all languages, and `assets` the scripts that they share. `disk` handles the files.
-//! - `page_cache`: keeps the rendered files for the next build.
+//! - `sources`: identifies the chapters and the theme.
 //! - `redirects`: keeps the addresses of released books working.
 //! - `playable`: adds the engine, with which labs run in a browser.
 //! - `preprocess`: the preprocessor for plain mdBook.
@@ -39,7 +39,6 @@ mod kubectl;
 mod lab_numbers;
 mod links;
 mod page;
-mod page_cache;
 mod plain;
 mod playable;
 mod preprocess;
@@ -50,6 +49,7 @@ mod sample;
 mod schema;
 mod search;
 mod site;
+mod sources;
 mod templates;
 mod timeline;
 
@@ -58,7 +58,6 @@ use labkit_test_translations as _;
 
 use std::path::PathBuf;
 
-use labkit_files::Cache;
 use labkit_reports::picture::Excerpt;
 use labkit_reports::report::Report;
 use labkit_text::Language;
@@ -72,7 +71,8 @@ pub use error::BookError;
 pub use playable::Engine;
 pub use preprocess::{root, supports};
 pub use runs::{ReferenceRun, Runs};
-pub use site::FILE_LIST;
+pub use site::{FILE_LIST, Site};
+pub use sources::source_digests;
 
 /// Options for building a book.
 pub struct BuildOptions<'a> {
@@ -88,16 +88,14 @@ pub struct BuildOptions<'a> {
     pub engine: Option<Engine>,
     pub runs: &'a Runs,
     pub program: Program<'a>,
-    /// Keeps the rendered pages.
-    pub cache: &'a Cache,
 }
 
 /// Returns labkit's commands with their help in a language.
 pub type Program<'a> = &'a dyn Fn(Language) -> clap::Command;
 
 /// Builds the book in all languages of the course. In `out`, it changes only files that labkit wrote.
-/// Returns the start page, which links to all languages.
-pub fn build(options: BuildOptions<'_>) -> Result<PathBuf, BookError> {
+/// Its `index.html` links to all languages.
+pub fn build(options: BuildOptions<'_>) -> Result<Site, BookError> {
     let BuildOptions { audience, is_custom_course, runs, program, .. } = options;
     let input = BookInput::new(audience, is_custom_course, runs, program);
     let is_authored = |language: &Language| options.root.join("src").join(language.code()).is_dir();
@@ -113,7 +111,6 @@ pub fn build(options: BuildOptions<'_>) -> Result<PathBuf, BookError> {
         &options.out,
         languages.iter().map(contents).collect(),
         options.engine.as_ref(),
-        options.cache,
     )
 }
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock};
 
-use labkit_files::{Cache, Files, OutputFolder, read_files};
+use labkit_files::{Files, OutputFolder, read_files};
 use mdbook_driver::MDBook;
 use mdbook_driver::config::Config;
 use mdbook_preprocessor::book::Book;
@@ -22,7 +22,7 @@ use crate::disk::{cannot_write, list_files, read_file, remove, write_file};
 use crate::error::BookError;
 use crate::playable::{self, Engine};
 use crate::templates::Templates;
-use crate::{assets, custom_course, page_cache, redirects, search};
+use crate::{assets, custom_course, redirects, search, sources};
 
 /// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
 const PREPROCESSOR: &str = "labkit";
@@ -33,49 +33,42 @@ static MDBOOK_DIRECTIVE: LazyLock<Regex> =
 /// The list of the files that labkit wrote into the folder of a book.
 pub const FILE_LIST: &str = ".labkit-book.sha256";
 
-/// Builds the book in `out` from the chapters in `root`, and returns its start page.
+/// A book that has been written.
+#[derive(Debug)]
+pub struct Site {
+    /// See [`OutputFolder::digest`].
+    pub digest: String,
+    /// Whether it depends only on its course and its [sources](crate::source_digests). Another `book.toml`, or a directive of
+    /// mdBook, can read any file.
+    pub has_known_inputs: bool,
+}
+
+/// Builds the book in `out` from the chapters in `root`.
 pub(crate) fn build(
     root: &Path,
     out: &Path,
     mut languages: Vec<Contents>,
     engine: Option<&Engine>,
-    cache: &Cache,
-) -> Result<PathBuf, BookError> {
-    let out = std::path::absolute(out).map_err(cannot_write(out))?;
-    // The files that pages link to are only copied, and may be large, so they stay out of the cache.
+) -> Result<Site, BookError> {
     let mut linked = Files::new();
     for contents in &mut languages {
         let folder = PathBuf::from(contents.language.code());
         let taken = std::mem::take(&mut contents.files).into_iter();
         linked.extend(taken.map(|(place, bytes)| (folder.join(place), bytes)));
     }
-    let mut files = render(root, languages, cache)?;
-    // The course's files replace files of labkit's chapters with the same name.
-    files.extend(linked);
-    playable::add(&mut files, engine)?;
-    OutputFolder::new(&out, FILE_LIST).write(&files).map_err(BookError::Output)?;
-    Ok(out.join("index.html"))
-}
-
-/// Returns the books of all languages and their shared files, from the cache if it has them.
-fn render(root: &Path, contents: Vec<Contents>, cache: &Cache) -> Result<Files, BookError> {
-    let entry = page_cache::entry(cache, root, &contents);
-    if let Some(files) = entry.as_ref().and_then(page_cache::read) {
-        return Ok(files);
-    }
     // Only its owner can enter it, because the book may have solutions.
     let temporary =
         tempfile::Builder::new().prefix("labkit-site-").permissions(Permissions::from_mode(0o700)).tempdir();
     let temporary = temporary.map_err(cannot_write(&std::env::temp_dir()))?;
     let includes_files = Arc::new(AtomicBool::new(false));
-    write(root, temporary.path(), contents, &includes_files)?;
-    let files = read_files(temporary.path()).map_err(BookError::Output)?;
-    if let Some(entry) = entry
-        && !includes_files.load(Ordering::Relaxed)
-    {
-        page_cache::write(&entry, &files);
-    }
-    Ok(files)
+    write(root, temporary.path(), languages, &includes_files)?;
+    let mut files = read_files(temporary.path()).map_err(BookError::Output)?;
+    // The course's files replace files of labkit's chapters with the same name.
+    files.extend(linked);
+    playable::add(&mut files, engine)?;
+    OutputFolder::new(out, FILE_LIST).write(&files).map_err(BookError::Output)?;
+    let has_known_inputs = sources::has_own_config(root) && !includes_files.load(Ordering::Relaxed);
+    Ok(Site { digest: OutputFolder::digest_of(&files), has_known_inputs })
 }
 
 /// Writes the books of all languages and their shared files into the empty folder `fresh`.
@@ -235,14 +228,8 @@ mod tests {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../book")
     }
 
-    fn built(out: &Path) -> Result<PathBuf, BookError> {
-        build(
-            &book(),
-            out,
-            Language::built_in().map(sample::contents_for_home).collect(),
-            None,
-            &Cache::default(),
-        )
+    fn built(out: &Path) -> Result<Site, BookError> {
+        build(&book(), out, Language::built_in().map(sample::contents_for_home).collect(), None)
     }
 
     fn pages(folder: &Path) -> Vec<PathBuf> {
@@ -256,7 +243,8 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let out = folder.path().join("book");
         OutputFolder::new(&out, FILE_LIST).write(&[("en/stale.html".into(), Vec::new())].into()).unwrap();
-        assert!(built(&out).unwrap().is_file());
+        assert!(built(&out).unwrap().has_known_inputs);
+        assert!(out.join("index.html").is_file());
         assert!(!out.join("en/stale.html").exists());
         assert_eq!(pages(&out.join("en")), pages(&out.join("ko")), "both languages have the same pages");
         assert!(out.join("ko/labs/session-2/kill-the-leader/index.html").is_file());
@@ -355,8 +343,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let mut contents = sample::contents_for_home(Language::En);
         contents.course.sessions[0].labs[0].prose = "{{task nope}}".to_owned();
-        let error =
-            build(&book(), &folder.path().join("book"), vec![contents], None, &Cache::default()).unwrap_err();
+        let error = build(&book(), &folder.path().join("book"), vec![contents], None).unwrap_err();
         assert_eq!(
             error.to_string(),
             "labs/session-2/kill-the-leader/README.md:1: kill-the-leader has no task nope; available: survive"

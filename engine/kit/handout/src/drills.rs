@@ -1,7 +1,7 @@
 //! The students' copy of the drills and of the questions of the practice exam.
 
-use labkit_course::drills::{self, Catalogue, Cause};
-use labkit_course::{Files, join, load_drills, load_lab};
+use labkit_course::drills::{self, Catalogue, Cause, Drills};
+use labkit_course::{Examples, Files, join, load_lab_with};
 use labkit_notation::document::to_yaml;
 use serde_json::json;
 
@@ -9,16 +9,20 @@ use crate::copy::CourseCopy;
 use crate::definition::{Answers, Handout, remove_comments};
 use crate::error::HandoutError;
 
-/// Adds the drills of a course, if it has any. Their answers stay plain, so that work on them continues in a terminal.
-pub(crate) fn add(copy: &mut CourseCopy<'_>, source: &dyn Files) -> Result<(), HandoutError> {
-    let Some(drills) = load_drills(source).map_err(HandoutError::Invalid)? else { return Ok(()) };
+/// Adds the drills of a course. Their answers stay plain, so that work on them continues in a terminal.
+pub(crate) fn add(
+    copy: &mut CourseCopy<'_>,
+    source: &dyn Files,
+    drills: &Drills,
+) -> Result<(), HandoutError> {
     for catalogue in &drills.catalogues {
         add_catalogue(copy, catalogue)?;
     }
     let Some(exam) = &drills.exam else { return Ok(()) };
     copy.add_text(&join(drills::FOLDER, "exam.yaml"), to_yaml(exam));
     for name in exam.questions() {
-        let question = load_lab(source, &drills::question_folder(name)).map_err(HandoutError::Invalid)?;
+        let question = load_lab_with(source, &drills::question_folder(name), Examples::Skip)
+            .map_err(HandoutError::Invalid)?;
         copy.add_lab_with(&question, Handout::Practice, Answers::Plain)?;
     }
     Ok(())

@@ -1,9 +1,10 @@
 //! What students may have of a course.
 
 use jiff::Timestamp;
+use labkit_course::drills::Drills;
 use labkit_course::{
-    Availability, Course, CourseSession, Files, LabEntry, LabFolder, LoadedCourse, MemoryFiles, Page,
-    load_course, load_pages,
+    Availability, Course, CourseSession, Examples, Files, LabEntry, LabFolder, LoadedCourse, MemoryFiles,
+    Page, load_course, load_drills, load_pages,
 };
 use labkit_text::{Language, Text};
 
@@ -19,6 +20,7 @@ pub struct StudentCourse {
     files: MemoryFiles,
     loaded: LoadedCourse,
     pages: Vec<Page>,
+    drills: Option<Drills>,
     languages: Vec<Language>,
     page_filter: PageFilter,
     left_out: Vec<String>,
@@ -40,6 +42,7 @@ impl StudentCourse {
         source: &dyn Files,
         course: &LoadedCourse,
         pages: &[Page],
+        drills: Option<&Drills>,
         now: Timestamp,
         solutions: Solutions,
     ) -> Result<StudentCourse, HandoutError> {
@@ -67,7 +70,9 @@ impl StudentCourse {
             }
         }
         copy.add_course(&released)?;
-        drills::add(&mut copy, source)?;
+        if let Some(drills) = drills {
+            drills::add(&mut copy, source, drills)?;
+        }
         StudentCourse::load(copy, course)
     }
 
@@ -123,10 +128,11 @@ impl StudentCourse {
     /// Fails if students could not start a lab, because it needs a file that has stayed behind.
     fn load(copy: CourseCopy<'_>, whole: &LoadedCourse) -> Result<StudentCourse, HandoutError> {
         let Copied { files, left_out, guesses, page_filter } = copy.finish()?;
-        let loaded = load_course(&files).map_err(HandoutError::Incomplete)?;
+        let loaded = load_course(&files, Examples::Skip).map_err(HandoutError::Incomplete)?;
         let pages = load_pages(&files).map_err(HandoutError::Incomplete)?;
+        let drills = load_drills(&files).map_err(HandoutError::Incomplete)?;
         let languages = if loaded.labs.is_empty() { whole.languages() } else { loaded.languages() };
-        Ok(StudentCourse { files, loaded, pages, languages, page_filter, left_out, guesses })
+        Ok(StudentCourse { files, loaded, pages, drills, languages, page_filter, left_out, guesses })
     }
 
     /// The content of the course's folder.
@@ -141,6 +147,10 @@ impl StudentCourse {
     /// The pages beside `course.yaml`.
     pub fn pages(&self) -> &[Page] {
         &self.pages
+    }
+
+    pub fn drills(&self) -> Option<&Drills> {
+        self.drills.as_ref()
     }
 
     /// The languages of its labs. A copy without labs has those of the original.

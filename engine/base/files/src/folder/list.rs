@@ -9,6 +9,8 @@ use std::path::{Component, Path, PathBuf};
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, percent_encode};
 use sha2::{Digest, Sha256};
 
+use super::Files;
+
 const HEADER: &str = "# labkit wrote these files. It replaces or removes only those that are unchanged.\n";
 const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
 
@@ -16,6 +18,14 @@ const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
 pub(super) struct List(BTreeMap<PathBuf, BTreeSet<String>>);
 
 impl List {
+    pub fn of(files: &Files) -> List {
+        let mut list = List::default();
+        for (name, content) in files {
+            list.add(name, content);
+        }
+        list
+    }
+
     /// Skips lines that it cannot use, so that a list with the marks of a merge conflict has the files of both sides.
     pub fn parse(content: &[u8]) -> List {
         let mut list = List::default();
@@ -84,6 +94,6 @@ pub(super) fn is_inside(name: &Path) -> bool {
     !name.as_os_str().is_empty() && name.components().all(|part| matches!(part, Component::Normal(_)))
 }
 
-fn digest(content: &[u8]) -> String {
+pub(super) fn digest(content: &[u8]) -> String {
     base16ct::lower::encode_string(&Sha256::digest(content))
 }

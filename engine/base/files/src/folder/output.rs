@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use super::Files;
-use super::list::{List, is_inside};
+use super::list::{List, digest, is_inside};
 use super::new_folder::NewFolder;
 use super::plan::Plan;
 use super::steps::{Lists, Update};
@@ -84,6 +84,21 @@ impl OutputFolder {
         Ok(conflicts.map(|(_, conflict)| conflict.path().to_owned()).collect())
     }
 
+    /// Identifies the files that labkit has written. Returns `None` if one of them is missing or has changed since.
+    pub fn digest(&self) -> Option<String> {
+        let stored = fs::read(self.path.join(self.list_name.as_ref()?)).ok()?;
+        let list = List::parse(&stored);
+        let is_intact = |name: &Path| {
+            fs::read(self.path.join(name)).is_ok_and(|content| list.has_content(name, &content))
+        };
+        list.names().all(is_intact).then(|| digest(&stored))
+    }
+
+    /// Returns the [digest](OutputFolder::digest) that a folder has after these files were written.
+    pub fn digest_of(files: &Files) -> String {
+        digest(&List::of(files).to_bytes())
+    }
+
     /// Creates the folder with all its files in one step. Returns false if it exists.
     fn create(&self, files: &Files) -> Result<bool, FolderError> {
         if let Some(name) = files.keys().find(|name| !is_inside(name)) {
@@ -115,10 +130,7 @@ impl OutputFolder {
         let new = NewFolder::beside(outermost)?;
         new.write_below(inner, files)?;
         if let Some(list_name) = &self.list_name {
-            let mut list = List::default();
-            for (name, content) in files {
-                list.add(name, content);
-            }
+            let list = List::of(files);
             new.write_below(inner, &Files::from([(list_name.clone(), list.to_bytes())]))?;
         }
         new.create().map(|()| true)

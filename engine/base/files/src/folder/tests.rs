@@ -43,6 +43,19 @@ fn published() -> (TempDir, OutputFolder) {
     (folder, output)
 }
 
+#[test]
+fn the_digest_covers_the_written_files_and_no_others() {
+    let (folder, output) = published();
+    put(folder.path(), &[("CNAME", "edited")]);
+    assert_eq!(output.digest(), Some(OutputFolder::digest_of(&files(FIRST))));
+    output.write(&files(SECOND)).unwrap();
+    assert_eq!(output.digest(), Some(OutputFolder::digest_of(&files(SECOND))));
+    put(folder.path(), &[("same", "edited")]);
+    assert_eq!(output.digest(), None);
+    fs::remove_file(folder.path().join("same")).unwrap();
+    assert_eq!(output.digest(), None);
+}
+
 /// Checks that the folder has the list, these files, and no other file or empty folder.
 #[track_caller]
 fn check_content(folder: &Path, expected: &[Texts]) {

@@ -7,9 +7,8 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_book::{Audience, Engine};
 use labkit_course::drills::{self, DrillExam, Drills};
 use labkit_course::translations::LOCALES;
-use labkit_course::{Files, files_below, is_of_solutions, load_drills};
+use labkit_course::{Files, files_below, is_of_solutions};
 use labkit_handout::course_of_lab;
-use labkit_screen::Screen;
 use labkit_text::{Text, text};
 use serde::Serialize;
 
@@ -29,20 +28,20 @@ pub(super) fn missing_module() -> Text {
 }
 
 /// Packs the labs that the readers get. No lab needs its solutions in a browser; one that does is left out with a warning.
-pub(super) fn with_labs(screen: &Screen, module: Vec<u8>, audience: Audience<'_>) -> Engine {
+pub(super) fn with_labs(module: Vec<u8>, audience: Audience<'_>, warnings: &mut Vec<Text>) -> Engine {
     let source = audience.files();
     let course = audience.course();
     let mut labs = BTreeMap::new();
     for lab in course.labs.values() {
         let name = lab.name();
         let Ok(files) = course_of_lab(source, course, lab) else {
-            screen.warn(text!("{name} will not run in a browser, because it cannot be packed; for the reason, run labkit pack --student {name}"));
+            warnings.push(text!("{name} will not run in a browser, because it cannot be packed; for the reason, run labkit pack --student {name}"));
             continue;
         };
         labs.insert(name.to_owned(), encode(&lab.dir, &files.0));
     }
-    if let Ok(Some(drills)) = load_drills(source) {
-        labs.extend(pack_drills(source, &drills));
+    if let Some(drills) = audience.drills() {
+        labs.extend(pack_drills(source, drills));
     }
     Engine { module, labs }
 }

@@ -1,43 +1,41 @@
 //! Loads a course for its books, and writes the book of an audience.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use jiff::Timestamp;
-use labkit_book::{Audience, BookError, BuildOptions, Runs, WholeCourse};
-use labkit_course::{LabEntry, LabFolder, Page};
-use labkit_files::Cache;
+use labkit_book::{Audience, BookError, BuildOptions, Runs, Site, WholeCourse};
+use labkit_course::drills::Drills;
+use labkit_course::{Examples, LabFolder, Page, load_drills};
 use labkit_handout::{Solutions, StudentCourse};
 use labkit_lint::lint_languages;
-use labkit_local::course_files::{OpenCourse, require_submissions};
-use labkit_local::storage::real_time;
+use labkit_local::course_files::{OpenCourse, open_course, require_submissions};
 use labkit_screen::{Failure, Screen};
-use labkit_text::Language;
+use labkit_text::{Language, Text};
 
 use super::engine;
-use super::source::Source;
-use crate::arguments::Global;
-use crate::course;
+use super::source::{BookRoot, BookSource};
 
-/// A course with the chapters and the theme of its book.
-pub(super) struct BookInput {
-    pub course: OpenCourse,
-    pub source: Source,
+/// A loaded course with the chapters and the theme of its book.
+pub(super) struct BookInput<'a> {
+    source: &'a BookSource,
+    course: OpenCourse,
+    root: BookRoot,
     /// `None` for a course with a `book/` of its own.
     pages: Option<Vec<Page>>,
-    now: Timestamp,
+    drills: Option<Drills>,
+    /// They have been printed.
+    pub warnings: Vec<Text>,
 }
 
-impl BookInput {
-    pub fn load(screen: &Screen, global: &Global) -> Result<BookInput, Failure> {
-        let course = course::open(global)?;
-        let source = Source::find(screen, global)?;
+impl<'s> BookInput<'s> {
+    pub fn load(screen: &Screen, source: &'s BookSource) -> Result<BookInput<'s>, Failure> {
+        let course = open_course(&source.course, Examples::Skip)?;
+        let root = source.root()?;
         let pages = source.pages()?;
-        for warning in lint_languages(source.files.as_ref(), &course.loaded) {
-            screen.warn(warning);
-        }
-        // The book leaves out drills that do not load, so report their problems here.
-        course::drills(global)?;
-        Ok(BookInput { course, source, pages, now: real_time::date() })
+        let mut warnings = Vec::from_iter(root.warning.clone());
+        warnings.extend(lint_languages(source.course.files.as_ref(), &course.loaded));
+        warnings.iter().for_each(|warning| screen.warn(warning.clone()));
+        let drills = source.course.load(load_drills)?;
+        Ok(BookInput { source, course, root, pages, drills, warnings })
     }
 
     /// Fails if a submission that the book shows is invalid.
@@ -46,17 +44,18 @@ impl BookInput {
     }
 
     pub fn for_students(&self, solutions: Solutions) -> Result<StudentCourse, Failure> {
-        let WholeCourse { course, files, pages, now } = self.whole();
-        Ok(StudentCourse::with_pages(files, course, pages, now, solutions)?)
+        let WholeCourse { course, files, pages, drills, now } = self.whole();
+        Ok(StudentCourse::with_pages(files, course, pages, drills, now, solutions)?)
     }
 
     pub fn whole(&self) -> WholeCourse<'_> {
-        let pages = self.pages.as_deref().unwrap_or_default();
-        WholeCourse { course: &self.course.loaded, files: self.source.files.as_ref(), pages, now: self.now }
-    }
-
-    pub fn withheld(&self) -> Vec<LabEntry> {
-        self.course.loaded.course.withheld(self.now).cloned().collect()
+        WholeCourse {
+            course: &self.course.loaded,
+            files: self.source.course.files.as_ref(),
+            pages: self.pages.as_deref().unwrap_or_default(),
+            drills: self.drills.as_ref(),
+            now: self.source.now,
+        }
     }
 
     /// Returns the originals of the labs that an audience gets, with their numbers.
@@ -65,21 +64,8 @@ impl BookInput {
         self.course.labs().filter(|(_, lab)| is_given(lab.name())).collect()
     }
 
-    pub fn writer<'a>(
-        &'a self,
-        screen: &'a Screen,
-        module: Option<&'a [u8]>,
-        runs: &'a Runs,
-        cache: &'a Cache,
-    ) -> Writer<'a> {
-        Writer {
-            screen,
-            root: &self.source.root,
-            is_custom_course: self.pages.is_some(),
-            module,
-            runs,
-            cache,
-        }
+    pub fn writer<'a>(&'a self, screen: &'a Screen, module: Option<&'a [u8]>, runs: &'a Runs) -> Writer<'a> {
+        Writer { screen, root: &self.root.path, is_custom_course: self.pages.is_some(), module, runs }
     }
 }
 
@@ -90,22 +76,29 @@ pub(super) struct Writer<'a> {
     is_custom_course: bool,
     module: Option<&'a [u8]>,
     runs: &'a Runs,
-    cache: &'a Cache,
+}
+
+pub(super) struct WrittenBook {
+    pub site: Site,
+    /// They have been printed.
+    pub warnings: Vec<Text>,
 }
 
 impl Writer<'_> {
-    /// Returns the start page.
-    pub fn write(&self, audience: Audience<'_>, out: &Path) -> Result<PathBuf, BookError> {
-        labkit_book::build(BuildOptions {
+    pub fn write(&self, audience: Audience<'_>, out: &Path) -> Result<WrittenBook, BookError> {
+        let mut warnings = Vec::new();
+        let engine = self.module.map(|module| engine::with_labs(module.to_vec(), audience, &mut warnings));
+        warnings.iter().for_each(|warning| self.screen.warn(warning.clone()));
+        let site = labkit_book::build(BuildOptions {
             root: self.root.to_owned(),
             out: out.to_owned(),
             audience,
             is_custom_course: self.is_custom_course,
-            engine: self.module.map(|module| engine::with_labs(self.screen, module.to_vec(), audience)),
+            engine,
             runs: self.runs,
             program: &|language| command_line(self.screen, language),
-            cache: self.cache,
-        })
+        })?;
+        Ok(WrittenBook { site, warnings })
     }
 }
 

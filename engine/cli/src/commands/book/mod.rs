@@ -13,6 +13,7 @@ mod runs;
 mod serve;
 mod socket;
 mod source;
+mod unchanged;
 
 use std::io::{self, Read};
 use std::panic::resume_unwind;
@@ -30,17 +31,19 @@ use labkit_handout::Solutions;
 use labkit_local::course_files::report_withheld;
 use labkit_local::storage::files::{folder_failure, write_file};
 use labkit_reports::report::Report;
-use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_text::text;
-use serde::Serialize;
+use labkit_screen::{Exit, Failure, Outcome, Screen, cannot_write};
+use labkit_text::{Text, text};
+use serde::{Deserialize, Serialize};
 
 use crate::arguments::Global;
 use crate::cache;
 use crate::commands::grade::INTERRUPTED;
 use crate::commands::run::exit;
 use crate::progress_bar::Progress;
-use input::{BookInput, command_line};
+use input::{BookInput, WrittenBook, command_line};
 use runs::{Patience, grade_solutions};
+use source::BookSource;
+use unchanged::LastBuild;
 
 #[derive(Debug, Subcommand)]
 pub enum BookCommand {
@@ -133,8 +136,24 @@ fn build_once(screen: &Screen, global: &Global, arguments: &BookBuildArguments) 
     } else {
         Books::Students(Solutions::AsDeclared)
     };
-    let patience = if arguments.pending.is_some() { Patience::Few } else { Patience::All };
-    let built = build(screen, global, &arguments.book, books, patience, &hold_interrupts)?;
+    let source = BookSource::find(global)?;
+    let out = arguments.book.out(&source, books)?;
+    let last_build = LastBuild::find(&source, books, &out, arguments.book.engine.as_deref());
+    let built = match last_build.as_ref().and_then(LastBuild::summary) {
+        Some(summary) => {
+            summary.warnings.iter().for_each(|warning| screen.warn(warning.clone()));
+            warn_of_missing_engine(screen, summary.has_engine);
+            BuiltBook::new(&source, books, out, summary)
+        }
+        None => {
+            let patience = if arguments.pending.is_some() { Patience::Few } else { Patience::All };
+            let built = build(screen, &source, &arguments.book, books, patience, &hold_interrupts)?;
+            if let Some((last_build, digest)) = last_build.zip(built.lasting_digest.clone()) {
+                last_build.replace(digest, &built.summary);
+            }
+            built
+        }
+    };
     if let Some(list) = &arguments.pending {
         write_file(list, built.pending.join("\n"), Access::Usual)?;
     }
@@ -145,22 +164,29 @@ fn build_once(screen: &Screen, global: &Global, arguments: &BookBuildArguments) 
         } else {
             text!("It is the students' book. For the whole one, run labkit book build --lecturer.")
         });
-        if !built.has_engine {
+        if !built.summary.has_engine {
             screen.print_prose(engine::missing_module());
         }
     }
-    Ok(built.invalid.map_or_else(|| exit(&built.reports), |failure| failure.exit))
+    Ok(built.invalid.map_or_else(|| exit(&built.summary.reports), |failure| failure.exit))
+}
+
+impl BookArguments {
+    /// Returns the absolute path of the book's folder.
+    fn out(&self, source: &BookSource, books: Books<'_>) -> Result<PathBuf, Failure> {
+        let out = self.out.clone().unwrap_or_else(|| source.default_out(matches!(books, Books::Lecturer)));
+        std::path::absolute(&out).map_err(|error| cannot_write(&out, &error))
+    }
 }
 
 /// A book that has been written.
 struct BuiltBook {
-    index: PathBuf,
-    has_engine: bool,
-    reports: Vec<Report>,
+    out: PathBuf,
+    summary: Summary,
+    /// The digest of its files, if they stay as they are until the course or the chapters change.
+    lasting_digest: Option<String>,
     /// The names of the labs whose solutions have not been graded.
     pending: Vec<String>,
-    /// The names of all labs, including those without a solution.
-    labs: Vec<String>,
     /// The exams and the unreleased labs that a book for students omits.
     withheld: Vec<LabEntry>,
     /// Set by Ctrl-C or SIGTERM.
@@ -169,8 +195,18 @@ struct BuiltBook {
     invalid: Option<Failure>,
 }
 
+/// What a build reports.
+#[derive(Serialize, Deserialize)]
+struct Summary {
+    has_engine: bool,
+    reports: Vec<Report>,
+    /// The names of all labs, including those without a solution.
+    labs: Vec<String>,
+    warnings: Vec<Text>,
+}
+
 /// The books that a command writes.
-#[derive(Clone, Copy)]
+#[derive(Debug, Clone, Copy)]
 enum Books<'a> {
     Students(Solutions),
     Lecturer,
@@ -181,14 +217,14 @@ enum Books<'a> {
 /// Grades the solutions that are not in the cache, and writes the books. `hold_interrupts` is called before the first write.
 fn build(
     screen: &Screen,
-    global: &Global,
+    source: &BookSource,
     arguments: &BookArguments,
     books: Books<'_>,
     patience: Patience<'_>,
     hold_interrupts: &dyn Fn() -> Result<Arc<AtomicBool>, Failure>,
 ) -> Result<BuiltBook, Failure> {
     let module = module::find(arguments.engine.as_deref())?;
-    let input = BookInput::load(screen, global)?;
+    let input = BookInput::load(screen, source)?;
     let copy = match books {
         Books::Students(solutions) => Some(input.for_students(solutions)?),
         Books::Both(_) => Some(input.for_students(Solutions::AsDeclared)?),
@@ -196,44 +232,52 @@ fn build(
     };
     let whole = Audience::Lecturer(input.whole());
     let audience = copy.as_ref().map_or(whole, Audience::Students);
-    let has_engine = module.is_some();
-    if !has_engine && !screen.json {
-        screen.warn(text!("labs will run in this book only with labkit book serve; to add the engine for browsers, run ./scripts/install in labkit's repository"));
-    }
+    warn_of_missing_engine(screen, module.is_some());
     let labs = input.labs_of(if let Books::Both(_) = books { whole } else { audience });
     let names = labs.iter().map(|(_, lab)| lab.name().to_owned()).collect();
-    let cache = cache::open();
-    let runs = grade_solutions(screen, labs, &cache, patience);
-    let default_out = if copy.is_some() { &input.source.out } else { &input.source.lecturer_out };
-    let out = arguments.out.as_ref().unwrap_or(default_out);
+    let runs = grade_solutions(screen, labs, &cache::open(), patience);
+    let out = arguments.out(source, books)?;
     let interrupted = hold_interrupts()?;
-    earlier::convert(screen, out)?;
+    earlier::convert(screen, &out)?;
     let progress = Progress::spinning(screen);
     progress.set_message(text!("writing the book"));
-    let writer = input.writer(screen, module.as_deref(), &runs, &cache);
-    let built = match (books, &copy) {
+    let writer = input.writer(screen, module.as_deref(), &runs);
+    let written = match (books, &copy) {
         (Books::Both(folder), Some(copy)) => std::thread::scope(|scope| {
-            let for_students = scope.spawn(|| writer.write(Audience::Students(copy), out));
+            let for_students = scope.spawn(|| writer.write(Audience::Students(copy), &out));
             let for_lecturer = writer.write(whole, folder);
             for_lecturer.and(for_students.join().unwrap_or_else(|panic| resume_unwind(panic)))
         }),
-        _ => writer.write(audience, out),
+        _ => writer.write(audience, &out),
     };
     drop(progress);
     if interrupted.load(Ordering::Relaxed) {
         // The folder contains a complete book: the new one, or the previous one.
         std::process::exit(INTERRUPTED);
     }
-    Ok(BuiltBook {
-        index: built.map_err(failure)?,
-        has_engine,
+    let WrittenBook { site, warnings } = written.map_err(failure)?;
+    let summary = Summary {
+        has_engine: module.is_some(),
         reports: runs.finished.into_iter().map(|run| run.report).collect(),
-        pending: runs.pending,
         labs: names,
-        withheld: if copy.is_some() { input.withheld() } else { Vec::new() },
+        warnings: [input.warnings.as_slice(), &warnings].concat(),
+    };
+    let invalid = input.require_submissions().err();
+    let has_bugs = summary.reports.iter().any(|report| !report.bugs.is_empty());
+    let lasts = site.has_known_inputs && runs.pending.is_empty() && invalid.is_none() && !has_bugs;
+    Ok(BuiltBook {
+        lasting_digest: lasts.then_some(site.digest),
+        pending: runs.pending,
         interrupted,
-        invalid: input.require_submissions().err(),
+        invalid,
+        ..BuiltBook::new(source, books, out, summary)
     })
+}
+
+fn warn_of_missing_engine(screen: &Screen, has_engine: bool) {
+    if !has_engine && !screen.json {
+        screen.warn(text!("labs will run in this book only with labkit book serve; to add the engine for browsers, run ./scripts/install in labkit's repository"));
+    }
 }
 
 /// Defers Ctrl-C and SIGTERM until the book is written, so that no half-written book remains.
@@ -267,21 +311,35 @@ struct JsonOutput<'a> {
 }
 
 impl BuiltBook {
+    /// Describes a book that has all runs, and no error.
+    fn new(source: &BookSource, books: Books<'_>, out: PathBuf, summary: Summary) -> BuiltBook {
+        BuiltBook {
+            out,
+            summary,
+            lasting_digest: None,
+            pending: Vec::new(),
+            withheld: if let Books::Lecturer = books { Vec::new() } else { source.withheld() },
+            interrupted: Arc::default(),
+            invalid: None,
+        }
+    }
+
     fn show(&self, screen: &Screen) {
+        let index = self.out.join("index.html");
         if let Some(failure) = &self.invalid {
             failure.report(&screen.with_json(false));
         }
         if screen.json {
             screen.print_json(&JsonOutput {
-                index: &self.index,
-                has_engine: self.has_engine,
-                labs: self.reports.iter().map(SolutionSummary::of).collect(),
+                index: &index,
+                has_engine: self.summary.has_engine,
+                labs: self.summary.reports.iter().map(SolutionSummary::of).collect(),
                 withheld: self.withheld.iter().map(LabEntry::name).collect(),
             });
             return;
         }
         if self.pending.is_empty() {
-            solutions::print_table(screen, &self.reports);
+            solutions::print_table(screen, &self.summary.reports);
         } else {
             screen.print_prose(text!(
                 "Solutions that are still to be graded: {count}",
@@ -289,7 +347,7 @@ impl BuiltBook {
             ));
         }
         report_withheld(screen, &self.withheld);
-        let index = self.index.display();
+        let index = index.display();
         screen.print_prose(text!("The book is in {index}"));
     }
 }
@@ -309,7 +367,8 @@ fn preprocess(screen: &Screen, global: &Global, arguments: &BookPreprocessArgume
     let course_beside_book =
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
     let global = Global { course: global.course.clone().or(course_beside_book), ..global.clone() };
-    let book = BookInput::load(screen, &global)?;
+    let source = BookSource::find(&global)?;
+    let book = BookInput::load(screen, &source)?;
     book.require_submissions()?;
     let copy = if arguments.lecturer { None } else { Some(book.for_students(Solutions::AsDeclared)?) };
     let audience = copy.as_ref().map_or(Audience::Lecturer(book.whole()), Audience::Students);

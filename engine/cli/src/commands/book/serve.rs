@@ -5,19 +5,20 @@ use std::fs::Permissions;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::os::unix::fs::PermissionsExt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_commands::solutions;
 use labkit_handout::Solutions;
 use labkit_local::course_files::Stamp;
-use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_create, cannot_read};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style, cannot_create};
 use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
 
 use super::edits::{self, ServedBook, SharedBook};
+use super::source::BookSource;
 use super::{
     BookArguments, BookServeArguments, Books, Patience, access, build, hold_interrupts, lecturer, live,
     relay, socket,
@@ -43,12 +44,11 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArgumen
     let books = lecturer_folder.as_deref().map_or(Books::Students(Solutions::Never), Books::Both);
     // The JSON output lists the results of all labs.
     let patience = if screen.json { Patience::All } else { Patience::Few };
-    let built = build(screen, global, &arguments.book, books, patience, &hold_interrupts)?;
+    let built =
+        build(screen, &BookSource::find(global)?, &arguments.book, books, patience, &hold_interrupts)?;
     built.show(screen);
-    let folder = built.index.parent().unwrap_or(Path::new("."));
-    // An absolute path is necessary because `with_socket_path` may change the current directory.
-    let folder = std::path::absolute(folder).map_err(|error| cannot_read(folder, &error))?;
-    let served = ServedBook { number: 0, labs: built.labs.clone(), problem: built.invalid.clone() };
+    let folder = built.out.clone();
+    let served = ServedBook { number: 0, labs: built.summary.labs.clone(), problem: built.invalid.clone() };
     let book = SharedBook::new(served.into());
     let rebuild_arguments =
         BookArguments { out: Some(folder.clone()), engine: arguments.book.engine.clone(), ..arguments.book };
@@ -119,7 +119,9 @@ fn build_again(
         Ok(Arc::default())
     };
     let quiet = screen.with_json(true);
-    let built = build(&quiet, global, arguments, books, Patience::Until(has_ended), &before_writing);
+    let built = BookSource::find(global).and_then(|source| {
+        build(&quiet, &source, arguments, books, Patience::Until(has_ended), &before_writing)
+    });
     if has_ended.load(Ordering::Relaxed) {
         return;
     }
@@ -127,12 +129,12 @@ fn build_again(
     match built {
         Ok(mut built) => {
             // The whole table would push the address off the screen.
-            built.reports.retain(|report| !report.passed());
-            if cause == Cause::PendingRuns && !built.reports.is_empty() {
-                solutions::print_table(screen, &built.reports);
+            built.summary.reports.retain(|report| !report.passed());
+            if cause == Cause::PendingRuns && !built.summary.reports.is_empty() {
+                solutions::print_table(screen, &built.summary.reports);
             }
             let number = book.number + u64::from(cause == Cause::Edit);
-            *book = ServedBook { number, labs: built.labs, problem: built.invalid };
+            *book = ServedBook { number, labs: built.summary.labs, problem: built.invalid };
         }
         Err(failure) => book.problem = Some(failure),
     }

@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 
 use labkit_class::{ClassLab, Course, Folder, Host};
+use labkit_course::Examples;
 use labkit_gradebook::KnownLab;
 use labkit_grader::class_folder::describe_problems;
 use labkit_grader::class_work;
@@ -53,7 +54,7 @@ impl ClassHost {
 
     fn reload(&self, seen: &mut SeenCourse) -> Result<Course, Failure> {
         // The edition covers only the labs that have loaded, so it would not change when a new one is corrected.
-        seen.course = course::open(&self.global).inspect_err(|_| seen.edition.clear())?;
+        seen.course = course::open(&self.global, Examples::Skip).inspect_err(|_| seen.edition.clear())?;
         seen.edition = self.books.edition(&seen.course);
         self.books.build(&self.screen, &seen.course, &seen.edition, Runs::Complete)?;
         Ok(class_course(&seen.course, &seen.edition))

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_class::{Folder, Listener, Room};
+use labkit_course::Examples;
 use labkit_files::FolderError;
 use labkit_gradebook::KnownLab;
 use labkit_grader::class_folder::{SETTINGS, check_settings, enrolled};
@@ -50,7 +51,7 @@ pub struct ServeArguments {
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outcome {
-    let course = course::open(global)?;
+    let course = course::open(global, Examples::Skip)?;
     let dir = &arguments.dir;
     check_release(&dir.join(SETTINGS))?;
     check_settings(dir)?;

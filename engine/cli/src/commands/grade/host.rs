@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use labkit_course::{Availability, LoadedCourse};
+use labkit_course::{Availability, Examples, LoadedCourse};
 use labkit_grader::run::{Host, LabSource, WorkerCommand};
 use labkit_grader::{Event, Grading, Limits, Pool, StartError};
 use labkit_local::course_files::{as_path, course_above, course_files};
@@ -28,7 +28,7 @@ pub struct GradeHost<'a> {
 
 impl Host for GradeHost<'_> {
     fn course(&self) -> Result<LoadedCourse, Failure> {
-        Ok(course::open(self.global)?.loaded)
+        Ok(course::open(self.global, Examples::Skip)?.loaded)
     }
 
     fn is_exam(&self, lab: &str) -> Result<bool, Failure> {

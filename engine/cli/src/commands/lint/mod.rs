@@ -28,8 +28,6 @@ use crate::real_cluster::BuildArguments;
 use crate::{cache, course, parallel, real_cluster};
 
 #[cfg(feature = "book")]
-pub(super) use selection::pages;
-
 #[derive(Debug, Args)]
 pub struct LintArguments {
     /// Labs to test, by name, number (such as 2.4), or path to a lab or course folder [default: the whole course].

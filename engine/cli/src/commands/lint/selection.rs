@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use labkit_course::drills::{self, Catalogue};
-use labkit_course::{Files, LabFolder, Page, load_pages};
+use labkit_course::{Examples, LabFolder, load_pages};
 use labkit_lint::{DrillSelection, lint_languages, lint_numbers, misnamed_pages};
-use labkit_local::course_files::{SelectedLab, as_path, course_files, with_folder};
+use labkit_local::course_files::{CourseSource, SelectedLab, as_path, course_files, open_course};
 use labkit_screen::{Failure, Screen};
 
 use super::LintArguments;
@@ -109,11 +109,11 @@ fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
 
 /// Loads all labs of a course, and checks the pages beside them.
 fn of_course(screen: &Screen, global: &Global) -> Result<Vec<SelectedLab>, Failure> {
-    let course = course::open(global)?;
-    if let Some(folder) = course::folder(global)? {
-        let files = course_files(Some(&folder));
-        pages(&folder, files.as_ref())?;
-        for warning in lint_languages(files.as_ref(), &course.loaded) {
+    let source = CourseSource::find(global.course.as_deref())?;
+    let course = open_course(&source, Examples::Load)?;
+    if source.folder.is_some() {
+        source.load(load_pages)?;
+        for warning in lint_languages(source.files.as_ref(), &course.loaded) {
             screen.warn(warning);
         }
     }
@@ -135,11 +135,6 @@ fn questions(global: &Global) -> Result<Vec<LabFolder>, Failure> {
     Ok(course::find_all(global, &names)?.into_iter().map(|found| found.folder).collect())
 }
 
-/// Loads the pages that a course has beside its labs.
-pub fn pages(folder: &Path, files: &dyn Files) -> Result<Vec<Page>, Failure> {
-    load_pages(files).map_err(|problems| Failure::diagnostics(with_folder(folder, problems)))
-}
-
 pub fn is_course(path: &Path) -> bool {
     path.join("course.yaml").is_file() || path.join("labs/course.yaml").is_file()
 }
@@ -155,7 +150,7 @@ pub fn portable_labs(global: &Global, arguments: &LintArguments) -> Result<Porta
     let mut skipped = 0;
     for course in courses.into_iter().cloned().map(Some).chain(default_course) {
         let global = Global { course, ..global.clone() };
-        let open = course::open(&global)?;
+        let open = course::open(&global, Examples::Load)?;
         for folder in open.labs().map(|(_, lab)| lab.clone()).chain(questions(&global)?) {
             if labkit_real_cluster::obstacles_to_grading(&folder).is_empty() {
                 labs.push(SelectedLab { folder, course: course::key_of(&global)?, path: None });

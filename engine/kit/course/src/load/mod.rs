@@ -63,7 +63,7 @@ pub use policy::PolicyFile;
 pub use programs::decode_source;
 pub(crate) use reader::read_fields;
 pub use scalars::{check_pointers, parse_answer, parse_lab, step_lists};
-pub use submissions::{UNTRUSTED_FILE, is_of_solutions, load_student_submission};
+pub use submissions::{Examples, UNTRUSTED_FILE, is_of_solutions, load_student_submission};
 
 /// A course with all its labs.
 #[derive(Debug, Clone)]
@@ -120,9 +120,10 @@ fn languages_of_labs<'a, L: 'a>(
 }
 
 /// Loads `course.yaml` and all its labs.
-pub fn load_course(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
+pub fn load_course(files: &dyn Files, examples: Examples) -> Result<LoadedCourse, Vec<Diagnostic>> {
     let mut problems = Vec::new();
-    let (course, labs) = load_labs_with(files, |folder| load_lab(files, folder), &mut problems)?;
+    let (course, labs) =
+        load_labs_with(files, |folder| load_lab_with(files, folder, examples), &mut problems)?;
     let labs: BTreeMap<_, _> =
         labs.into_iter().map(|lab| (lab.dir.to_string_lossy().into_owned(), lab)).collect();
     let mut sessions = BTreeMap::new();
@@ -213,11 +214,20 @@ pub fn load_lab_by_name(
 
 /// Loads a lab from a folder, or a drill or a review's question by its name. The empty path is the root of the files.
 pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagnostic>> {
+    load_lab_with(files, folder, Examples::Load)
+}
+
+/// Like [`load_lab`], but can skip the examples.
+pub fn load_lab_with(
+    files: &dyn Files,
+    folder: &str,
+    examples: Examples,
+) -> Result<LabFolder, Vec<Diagnostic>> {
     if let Some(drill) = drill_files(files, folder)? {
-        return load_lab(&drill, folder);
+        return load_lab_with(&drill, folder, examples);
     }
     if let Some(question) = drills::review_files(files, folder) {
-        return load_lab(&question, folder);
+        return load_lab_with(&question, folder, examples);
     }
     let (loaded, part_problems) = read_lab(files, folder)?;
     let (mut document, file_problems) = inline::embed_files(files, folder, None, &loaded);
@@ -236,7 +246,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     }
     let lab = lab.completed(&document, &first_sample, &first_sample, &readme.pages);
     let CourseSubmissions { start, solution, is_students_copy, right, wrong, untrusted, invalid } =
-        submissions::load_own(files, folder, &lab);
+        submissions::load_own(files, folder, &lab, examples);
     document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
     let dir = PathBuf::from(folder);
     Ok(LabFolder {

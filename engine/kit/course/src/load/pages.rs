@@ -51,7 +51,7 @@ pub(super) fn load_page(
     name: &str,
     problems: &mut Vec<Diagnostic>,
 ) -> Option<Page> {
-    let text = load_translations(files, folder, name, |_, _| Vec::new(), problems);
+    let text = load_translations(files, folder, name, |_, page| (page.text.to_owned(), Vec::new()), problems);
     (!text.is_empty()).then(|| Page { path: join(folder, &format!("{name}.md")), text })
 }
 

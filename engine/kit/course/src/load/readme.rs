@@ -27,8 +27,8 @@ pub(super) struct Readme {
 /// Loads the README files. At least one must exist.
 pub(super) fn load(files: &dyn Files, folder: &str, lab: &Lab) -> (Readme, Vec<Diagnostic>) {
     let mut problems = Vec::new();
-    let texts =
-        load_translations(files, folder, "README", |path, page| check(path, page, lab), &mut problems);
+    let read = |path: &str, page: &Page<'_>| (page.without_lab_texts(), check(path, page, lab));
+    let texts = load_translations(files, folder, "README", read, &mut problems);
     if texts.is_empty() && problems.is_empty() {
         let missing = text!("there is no README.md");
         problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(text!(
@@ -36,8 +36,7 @@ pub(super) fn load(files: &dyn Files, folder: &str, lab: &Lab) -> (Readme, Vec<D
         )));
     }
     let mut readme = Readme::default();
-    for (language, text) in texts {
-        let instructions = Page::parse(&text).without_lab_texts();
+    for (language, instructions) in texts {
         readme.pages.insert(language, without_mentions(&instructions.text));
         readme.pages_with_mentions.insert(language, instructions.text);
         readme.removed_lines.insert(language, instructions.removed_lines);
@@ -45,14 +44,15 @@ pub(super) fn load(files: &dyn Files, folder: &str, lab: &Lab) -> (Readme, Vec<D
     (readme, problems)
 }
 
-/// Loads a page in each language in which it exists, and reports broken links and the problems that `check` finds.
-pub(super) fn load_translations(
+/// Loads a page in each language in which it exists, and reports broken links. `read` returns the result for a page, and
+/// its other problems.
+pub(super) fn load_translations<T>(
     files: &dyn Files,
     folder: &str,
     name: &str,
-    check: impl Fn(&str, &Page<'_>) -> Vec<Diagnostic>,
+    read: impl Fn(&str, &Page<'_>) -> (T, Vec<Diagnostic>),
     problems: &mut Vec<Diagnostic>,
-) -> BTreeMap<Language, String> {
+) -> BTreeMap<Language, T> {
     let mut texts = BTreeMap::new();
     for language in languages_of(files, folder, name) {
         let path = join(folder, &language.markdown_file(name));
@@ -61,9 +61,10 @@ pub(super) fn load_translations(
             Ok(Err(problem)) => problems.push(problem),
             Ok(Ok(text)) => {
                 let page = Page::parse(&text);
-                problems.extend(check(&path, &page));
+                let (result, page_problems) = read(&path, &page);
+                problems.extend(page_problems);
                 problems.extend(broken_links(files, folder, &path, &page));
-                texts.insert(language, text);
+                texts.insert(language, result);
             }
         }
     }

@@ -29,6 +29,13 @@ pub fn is_of_solutions(path: &str) -> bool {
     matches!(path.split('/').next(), Some("solution" | "right" | "wrong"))
 }
 
+/// Whether to load a lab's `right/` and `wrong/`. They take much of the time, and only the lab's tests need them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Examples {
+    Load,
+    Skip,
+}
+
 /// Author of a submission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Author {
@@ -61,7 +68,7 @@ pub(super) struct CourseSubmissions {
 }
 
 /// Loads start/, solution/, right/* and wrong/*. start/ is optional, and the copy for students has no others.
-pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubmissions {
+pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab, examples: Examples) -> CourseSubmissions {
     let lacks = |name: &str| is_absent(files, &join(folder, &format!("{name}/submission.yaml")));
     let mut own = CourseSubmissions {
         start: Submission::new(&lab.metadata.name),
@@ -78,6 +85,8 @@ pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubm
     }
     if !own.is_students_copy {
         names.push("solution".to_owned());
+    }
+    if !own.is_students_copy && examples == Examples::Load {
         for group in ["right", "wrong"] {
             names.extend(files.list(&join(folder, group)).iter().map(|name| format!("{group}/{name}")));
         }

@@ -5,7 +5,6 @@ use std::path::Path;
 
 use include_dir::{Dir, DirEntry};
 use labkit_course::{BuiltInCourse, Files, with_built_in};
-use labkit_notation::diagnostic::Diagnostic;
 
 use crate::course_files::folder_files::FolderFiles;
 
@@ -62,14 +61,9 @@ impl Files for EmbeddedFiles {
 /// Returns the files of the course in a folder, with the built-in labs that it refers to, or those of the built-in
 /// course. Problems are left to the functions that load the course.
 pub fn course_files(folder: Option<&Path>) -> Box<dyn Files> {
-    resolved_files(folder).unwrap_or_else(|_| Box::new(FolderFiles::new(folder.unwrap_or(Path::new(".")))))
-}
-
-pub(crate) fn resolved_files(folder: Option<&Path>) -> Result<Box<dyn Files>, Vec<Diagnostic>> {
-    match folder {
-        Some(folder) => with_built_in(Box::new(FolderFiles::new(folder)), built_in_course()),
-        None => Ok(Box::new(EmbeddedFiles::course())),
-    }
+    let Some(folder) = folder else { return Box::new(EmbeddedFiles::course()) };
+    let own = || Box::new(FolderFiles::new(folder));
+    with_built_in(own(), built_in_course()).unwrap_or_else(|_| own())
 }
 
 pub fn built_in_course() -> BuiltInCourse {

@@ -8,8 +8,8 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_screen::Failure;
 use labkit_text::text;
 
-use crate::course_files::embedded::resolved_files;
 use crate::course_files::folder_files::FolderFiles;
+use crate::course_files::source::CourseSource;
 use crate::storage::CourseKey;
 
 /// Returns the folder of course.yaml, or `None` for the built-in course.
@@ -61,12 +61,8 @@ pub(crate) fn load<T>(
     named: Option<&Path>,
     read: impl FnOnce(&dyn Files) -> Result<T, Vec<Diagnostic>>,
 ) -> Result<(T, Option<PathBuf>), Failure> {
-    let folder = course_folder(named)?;
-    let shown = folder.as_deref().unwrap_or(Path::new("(built-in course)"));
-    let loaded = resolved_files(folder.as_deref())
-        .and_then(|files| install_catalogues(files.as_ref()).and_then(|()| read(files.as_ref())));
-    let loaded = loaded.map_err(|problems| Failure::diagnostics(with_folder(shown, problems)))?;
-    Ok((loaded, folder.and_then(|folder| folder.canonicalize().ok())))
+    let source = CourseSource::find(named)?;
+    Ok((source.load(read)?, source.canonical_folder()))
 }
 
 pub(crate) fn key(course: &Course, folder: Option<PathBuf>) -> CourseKey {

@@ -4,8 +4,9 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::drills::Drills;
 use labkit_course::{
-    BUILT_IN_PREFIX, Course, CourseSession, LabEntry, LabFolder, LabOutline, LabSummary, LoadedCourse,
-    drill_files, load_course, load_course_file, load_drills, load_lab, load_lab_names, load_outline,
+    BUILT_IN_PREFIX, Course, CourseSession, Examples, LabEntry, LabFolder, LabOutline, LabSummary,
+    LoadedCourse, drill_files, load_course, load_course_file, load_drills, load_lab, load_lab_names,
+    load_outline,
 };
 use labkit_notation::document::did_you_mean;
 use labkit_screen::{Failure, Screen};
@@ -14,6 +15,7 @@ use labkit_text::{Text, text};
 use crate::course_files::embedded::course_files;
 use crate::course_files::handout::is_unpacked;
 use crate::course_files::locate::{key, load, locate_problems};
+use crate::course_files::source::CourseSource;
 use crate::storage::CourseKey;
 
 /// Maximum number of labs that are suggested for an unknown name.
@@ -156,31 +158,31 @@ impl Outline {
     }
 }
 
-/// Loads the course in the named folder, else the one in the nearest parent folder, else the built-in one.
-pub fn open_course(named: Option<&Path>) -> Result<OpenCourse, Failure> {
-    let (mut loaded, folder) = load(named, load_course)?;
+/// Loads all labs of a course.
+pub fn open_course(source: &CourseSource, examples: Examples) -> Result<OpenCourse, Failure> {
+    let mut loaded = source.load(|files| load_course(files, examples))?;
     for lab in loaded.labs.values_mut() {
-        locate_problems(named, lab)?;
+        locate_problems(source.folder.as_deref(), lab)?;
     }
-    Ok(OpenCourse::new(loaded, folder))
+    Ok(OpenCourse::new(loaded, source.canonical_folder()))
 }
 
-/// Like [`open_course`], but faster. The labs can only be listed.
+/// Loads the course that [`CourseSource::find`] finds. This is fast, but the labs can only be listed.
 pub fn course_outline(named: Option<&Path>) -> Result<Outline, Failure> {
     load(named, load_outline).map(|((course, labs), folder)| Outline::new(course, &labs, folder))
 }
 
-/// Returns the names of the labs in the course that [`open_course`] would load.
+/// Returns the names of the labs in the course that [`CourseSource::find`] finds.
 pub fn course_lab_names(named: Option<&Path>) -> Result<Vec<String>, Failure> {
     load(named, load_lab_names).map(|(names, _)| names)
 }
 
-/// Loads the drills of the course that [`open_course`] would load, if it has any.
+/// Loads the drills of the course that [`CourseSource::find`] finds, if it has any.
 pub fn course_drills(named: Option<&Path>) -> Result<Option<Drills>, Failure> {
     load(named, load_drills).map(|(drills, _)| drills)
 }
 
-/// Returns the key of the course that [`open_course`] would load.
+/// Returns the key of the course that [`CourseSource::find`] finds.
 pub fn course_key(named: Option<&Path>) -> Result<CourseKey, Failure> {
     load(named, load_course_file).map(|(course, folder)| key(&course, folder))
 }

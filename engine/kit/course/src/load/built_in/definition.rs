@@ -11,9 +11,9 @@ use serde_json::{Value, json};
 use super::{BuiltInCourse, definition_in, text_of};
 use crate::course::LabEntry;
 use crate::load::edits::{items, remove};
-use crate::load::load_lab;
 use crate::load::scalars::parse_lab;
 use crate::load::version::version_of;
+use crate::load::{Examples, load_lab_with};
 use crate::source::{Files, MemoryFiles};
 
 /// Why an entry cannot be applied.
@@ -104,7 +104,7 @@ fn adapted_lab(built_in: &BuiltInCourse, original: &MemoryFiles, entry: &LabEntr
     // Penalties and some texts are part of the version, although they do not change what a student has to do.
     if version_of(lab.clone()) != before
         && !is_cut
-        && let Ok(unchanged) = load_lab(original, "")
+        && let Ok(unchanged) = load_lab_with(original, "", Examples::Skip)
     {
         lab["metadata"]["version"] = json!(unchanged.version());
     }

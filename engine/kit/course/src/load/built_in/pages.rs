@@ -88,8 +88,11 @@ impl CourseFiles {
 
 /// Removes the tasks that follow those in `kept`, unless it is empty.
 fn without_tasks(text: &str, kept: &[String]) -> String {
+    if kept.is_empty() {
+        return text.to_owned();
+    }
     let blocks = Page::parse(text).blocks;
-    let is_left_out = |id: &str| !kept.is_empty() && kept.iter().all(|task| task != id);
+    let is_left_out = |id: &str| kept.iter().all(|task| task != id);
     let is_cut = |block: &Block<'_>| block.task().is_some_and(is_left_out);
     let (Some(first), Some(last)) = (blocks.iter().position(is_cut), blocks.iter().rposition(is_cut)) else {
         return text.to_owned();
