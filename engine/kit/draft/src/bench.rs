@@ -95,7 +95,7 @@ impl Bench {
             let id = if is_free { id } else { format!("task-{number}") };
             tasks.push(WrittenTask {
                 id,
-                checks: vec![WrittenCheck::placeholder()],
+                checks: vec![WrittenCheck::passing_at_once()],
                 may_change: None,
                 deletes: Vec::new(),
             });
@@ -225,7 +225,7 @@ impl Bench {
     pub fn trial(&self, index: usize, checks: &[Value]) -> Result<Trial, DraftError> {
         let mut bench = self.clone();
         let tried = checks.iter().enumerate().map(|(number, check)| tried_check(number, check));
-        bench.tasks[index].checks = tried.chain([WrittenCheck::placeholder()]).collect();
+        bench.tasks[index].checks = tried.chain([WrittenCheck::passing_at_once()]).collect();
         loop {
             let problems = match bench.try_to_load() {
                 Ok(mut lab) => {

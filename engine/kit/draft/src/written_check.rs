@@ -20,6 +20,13 @@ impl WrittenCheck {
         WrittenCheck::new(json!({"id": "placeholder", "points": 1, "has": "namespace/default"}))
     }
 
+    /// Like [`WrittenCheck::placeholder`], for the draft's own runs, which need not wait to see that it lasts.
+    pub fn passing_at_once() -> WrittenCheck {
+        let mut placeholder = WrittenCheck::placeholder();
+        placeholder.check["atRest"] = json!(false);
+        placeholder
+    }
+
     pub fn id(&self) -> Option<&str> {
         self.check.get("id")?.as_str()
     }
