@@ -17,12 +17,11 @@ use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
 
+use super::build::{Books, build, hold_interrupts};
 use super::edits::{self, ServedBook, SharedBook};
+use super::runs::Patience;
 use super::source::BookSource;
-use super::{
-    BookArguments, BookServeArguments, Books, Patience, access, build, hold_interrupts, lecturer, live,
-    relay, socket,
-};
+use super::{BookArguments, BookServeArguments, access, lecturer, live, relay, socket};
 use crate::arguments::Global;
 use crate::control::block_on;
 use crate::{course, parallel};

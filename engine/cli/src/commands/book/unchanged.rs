@@ -9,8 +9,8 @@ use labkit_local::course_files::Reads;
 use labkit_sim::seed::fnv1a;
 use serde::{Deserialize, Serialize};
 
+use super::build::{Books, Summary};
 use super::source::BookSource;
-use super::{Books, Summary};
 use crate::cache;
 
 /// The place of the note about the last build with the same options.
