@@ -1,15 +1,14 @@
-//! Finds the folder of a course, and loads parts of it.
+//! Finds the folder of a course.
 
 use std::path::{Path, PathBuf};
 
 use labkit_course::translations::install_catalogues;
-use labkit_course::{Course, Files, LabFolder};
+use labkit_course::{Course, LabFolder};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_screen::Failure;
 use labkit_text::text;
 
 use crate::course_files::folder_files::FolderFiles;
-use crate::course_files::source::CourseSource;
 use crate::storage::CourseKey;
 
 /// Returns the folder of course.yaml, or `None` for the built-in course.
@@ -54,15 +53,6 @@ pub fn use_catalogues(named: Option<&Path>) {
         // The command that loads the course reports an invalid catalogue.
         let _ = install_catalogues(&FolderFiles::new(&folder));
     }
-}
-
-/// Loads something from the course's files. Returns it with the course's folder, if the course is not the built-in one.
-pub(crate) fn load<T>(
-    named: Option<&Path>,
-    read: impl FnOnce(&dyn Files) -> Result<T, Vec<Diagnostic>>,
-) -> Result<(T, Option<PathBuf>), Failure> {
-    let source = CourseSource::find(named)?;
-    Ok((source.load(read)?, source.canonical_folder()))
 }
 
 pub(crate) fn key(course: &Course, folder: Option<PathBuf>) -> CourseKey {

@@ -14,8 +14,8 @@ use labkit_text::{Text, text};
 
 use crate::course_files::embedded::course_files;
 use crate::course_files::handout::is_unpacked;
-use crate::course_files::locate::{key, load, locate_problems};
-use crate::course_files::source::CourseSource;
+use crate::course_files::locate::{key, locate_problems};
+use crate::course_files::source::{CourseSource, load};
 use crate::storage::CourseKey;
 
 /// Maximum number of labs that are suggested for an unknown name.

@@ -9,8 +9,9 @@ use labkit_text::text;
 
 use crate::course_files::embedded::course_files;
 use crate::course_files::folder_files::FolderFiles;
-use crate::course_files::locate::{course_above, key, load, locate_problems, use_catalogues};
+use crate::course_files::locate::{course_above, key, locate_problems, use_catalogues};
 use crate::course_files::outline::{Outline, course_outline};
+use crate::course_files::source::load;
 use crate::storage::{CourseKey, Owner, real_time};
 
 /// A lab that was selected on the command line.

@@ -56,3 +56,12 @@ impl CourseSource {
         self.folder.as_ref()?.canonicalize().ok()
     }
 }
+
+/// Loads something from the course's files. Returns it with the course's folder, if the course is not the built-in one.
+pub(crate) fn load<T>(
+    named: Option<&Path>,
+    read: impl FnOnce(&dyn Files) -> Result<T, Vec<Diagnostic>>,
+) -> Result<(T, Option<PathBuf>), Failure> {
+    let source = CourseSource::find(named)?;
+    Ok((source.load(read)?, source.canonical_folder()))
+}
