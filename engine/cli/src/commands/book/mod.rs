@@ -31,7 +31,7 @@ use labkit_text::text;
 use crate::arguments::Global;
 use crate::cache;
 use crate::commands::run::exit;
-use build::{Books, BuiltBook, build, failure, hold_interrupts, warn_of_missing_engine};
+use build::{Books, BuiltBook, Summary, build, failure, hold_interrupts, warn_of_missing_engine};
 use input::{BookInput, command_line};
 use runs::{Patience, grade_solutions};
 use source::BookSource;
@@ -131,7 +131,7 @@ fn build_once(screen: &Screen, global: &Global, arguments: &BookBuildArguments) 
     let source = BookSource::find(global)?;
     let out = arguments.book.out(&source, books)?;
     let last_build = LastBuild::find(&source, books, &out, arguments.book.engine.as_deref());
-    let built = match last_build.as_ref().and_then(LastBuild::summary) {
+    let built = match last_build.as_ref().and_then(LastBuild::summary::<Summary>) {
         Some(summary) => {
             summary.warnings.iter().for_each(|warning| screen.warn(warning.clone()));
             warn_of_missing_engine(screen, summary.has_engine);
