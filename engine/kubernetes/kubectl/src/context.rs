@@ -111,6 +111,9 @@ impl Kubectl {
     }
 
     async fn check_shared_flags(&self) -> Result {
+        if self.flags.is_set("record") {
+            self.eprintln("Flag --record has been deprecated, --record will be removed in the future").await;
+        }
         let dry_run = self.flags.string("dry-run");
         if let Some(is_on) = parse_bool(dry_run) {
             let new = if is_on { "client" } else { "none" };

@@ -10,13 +10,14 @@
 //! - `output`: the formats of `--output`, and aligned columns.
 //! - `containers`: finds the Pod and the container of a command, and runs sessions with them.
 //! - `json`: the kind and the owner of an object. `patches`: the patch between two versions of an object.
-//! - `generate`: builds objects from flags. `changes`: operands of the form `KEY=VALUE`.
+//! - `generate`: builds objects from flags. `changes`: operands of the form `KEY=VALUE`. `change_cause`: `--record`.
 //! - [`client`], [`formats`]: the parts that Helm shares with kubectl.
 //! - `verbs`: one file or folder for each verb.
 //!
 //! Invariants: only `computer` performs I/O; all other code uses the [`Host`], so it also runs in a simulated node. A
 //! verb, flag or value that only the real kubectl supports is refused by name, never ignored.
 
+mod change_cause;
 mod changes;
 pub mod client;
 mod command;

@@ -90,6 +90,11 @@ impl Flags {
         self.given.has(name)
     }
 
+    /// Returns the names and values of the flags on the command line, in their order.
+    pub fn given(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        self.given.flags()
+    }
+
     /// Whether the command has this flag.
     pub fn declares(&self, name: &str) -> bool {
         self.command.flag(name).is_some()

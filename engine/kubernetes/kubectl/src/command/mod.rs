@@ -15,7 +15,6 @@
 //!         FILES,
 //!         OUTPUT,
 //!     ],
-//!     refused: &["record"],
 //!     operands: Operands::Objects,
 //!     run: run!(label),
 //!     ..Command::DEFAULT

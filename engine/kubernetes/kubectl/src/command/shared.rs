@@ -26,6 +26,8 @@ pub(crate) const ALL: Flag = Flag::bool("all", "Select all objects of the type i
 pub(crate) const ALL_NAMESPACES: Flag =
     Flag::bool("all-namespaces", "Select objects in all namespaces.").letter('A');
 pub(crate) const LOCAL: Flag = Flag::bool("local", "Work on the files without contacting the server.");
+pub(crate) const RECORD: Flag =
+    Flag::bool("record", "Deprecated. Write the command into the annotation kubernetes.io/change-cause.");
 pub(crate) const SUBRESOURCE: Flag =
     Flag::string("subresource", "Use a subresource, such as status or scale.");
 pub(crate) const CHUNK_SIZE: Flag =

@@ -6,7 +6,7 @@
 use labkit_api::Quantity;
 use serde_json::{Value, json};
 
-use crate::command::shared::{DRY_RUN, FILES, OUTPUT, field_manager};
+use crate::command::shared::{DRY_RUN, FILES, OUTPUT, RECORD, field_manager};
 use crate::command::{Command, Flag, Flags, Operands, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Result, error};
@@ -30,9 +30,9 @@ pub(super) static COMMAND: Command = Command {
         ],
         &[DRY_RUN, SAVE_CONFIG, field_manager("kubectl-autoscale")],
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
-    refused: &["record"],
     operands: Operands::ObjectsOf(super::scale::TYPES),
     run: run!(autoscale),
     ..Command::DEFAULT
@@ -60,12 +60,13 @@ async fn autoscale_item(kubectl: &Kubectl, printer: &Printer<'_>, mut spec: Valu
     spec["scaleTargetRef"] =
         json!({"apiVersion": item.resource.gvk.api_version(), "kind": item.kind(), "name": item.name});
     let name = Some(kubectl.flags.string("name")).filter(|name| !name.is_empty()).unwrap_or(&item.name);
-    let autoscaler = typed(&json!({
+    let mut autoscaler = typed(&json!({
         "apiVersion": "autoscaling/v2",
         "kind": "HorizontalPodAutoscaler",
         "metadata": {"name": name, "namespace": kubectl.flags.string("namespace")},
         "spec": spec,
     }))?;
+    kubectl.record(&mut autoscaler);
     if kubectl.dry_run() == DryRun::Client {
         return printer.print(&autoscaler, "created").await;
     }

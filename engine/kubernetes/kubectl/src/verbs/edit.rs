@@ -8,7 +8,7 @@ use labkit_api::protobuf::is_known;
 use labkit_sim::effects;
 use serde_json::{Value, json};
 
-use crate::command::shared::{FILES, OUTPUT, SUBRESOURCE, VALIDATE, field_manager};
+use crate::command::shared::{FILES, OUTPUT, RECORD, SUBRESOURCE, VALIDATE, field_manager};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
@@ -42,9 +42,10 @@ pub(super) static COMMAND: Command = Command {
         ],
         &[SUBRESOURCE, VALIDATE, field_manager("kubectl-edit")],
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
-    refused: &["record", "windows-line-endings"],
+    refused: &["windows-line-endings"],
     operands: Operands::Objects,
     run: run!(edit),
     ..Command::DEFAULT
@@ -203,6 +204,7 @@ impl Session<'_> {
         if object == item.object {
             return Ok((object, "skipped"));
         }
+        self.kubectl.record(&mut object);
         // kubectl has no types for CustomResourceDefinitions and APIServices.
         let gvk = kind_of(&object);
         let is_extension = ["apiextensions.k8s.io", "apiregistration.k8s.io"].contains(&gvk.group.as_str());

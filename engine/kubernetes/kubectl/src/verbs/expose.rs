@@ -3,7 +3,7 @@
 use labkit_api::json::Json;
 use serde_json::{Value, json};
 
-use crate::command::shared::{DRY_RUN, FILES, OUTPUT, field_manager};
+use crate::command::shared::{DRY_RUN, FILES, OUTPUT, RECORD, field_manager};
 use crate::command::{Command, Flag, Flags, Operands, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Result, distinct, error};
@@ -40,9 +40,9 @@ pub(super) static COMMAND: Command = Command {
         &[DRY_RUN, SAVE_CONFIG, field_manager("kubectl-expose")],
         OVERRIDES,
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
-    refused: &["record"],
     operands: Operands::ObjectsOf(TYPES),
     run: run!(expose),
     ..Command::DEFAULT
@@ -60,6 +60,7 @@ async fn expose_item(kubectl: &Kubectl, printer: &Printer<'_>, item: Item) -> Re
         return Err(error!("cannot expose a {}", item.group_kind()));
     }
     let mut service = with_overrides(kubectl, typed(&service(&kubectl.flags, &item.object)?)?)?;
+    kubectl.record(&mut service);
     if kubectl.dry_run() == DryRun::Client {
         service["metadata"]["namespace"] = json!(kubectl.flags.string("namespace"));
     } else {

@@ -6,9 +6,10 @@ use labkit_api::json::Json;
 use labkit_api::validation::is_valid_label_value;
 use serde_json::{Value, json};
 
+use crate::change_cause::CHANGE_CAUSE;
 use crate::changes::{self, NO_RESOURCES};
 use crate::command::shared::{
-    ALL, ALL_NAMESPACES, DRY_RUN, FIELD_SELECTOR, FILES, LOCAL, OUTPUT, SELECTOR, field_manager,
+    ALL, ALL_NAMESPACES, DRY_RUN, FIELD_SELECTOR, FILES, LOCAL, OUTPUT, RECORD, SELECTOR, field_manager,
 };
 use crate::command::{Command, Flag, Operands};
 use crate::context::Kubectl;
@@ -17,9 +18,6 @@ use crate::output::Printer;
 use crate::patches::merge_diff;
 use crate::selection::{Item, Selection};
 use crate::server::PatchType;
-
-/// The only annotation that can be changed without `--overwrite`.
-pub(super) const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
 
 const FLAGS: &[Flag] = &[
     Flag::bool("list", "Print the keys and values instead of changing them."),
@@ -30,6 +28,7 @@ const FLAGS: &[Flag] = &[
     DRY_RUN,
     FIELD_SELECTOR,
     LOCAL,
+    RECORD,
     SELECTOR,
 ];
 
@@ -53,7 +52,6 @@ pub(super) static ANNOTATE: Command = Command {
 
 const SHARED: Command = Command {
     usage: "(-f FILENAME | TYPE NAME) (KEY=VALUE | KEY-)...",
-    refused: &["record"],
     operands: Operands::Objects,
     ..Command::DEFAULT
 };
@@ -134,6 +132,7 @@ async fn change_item(kubectl: &Kubectl, printer: &Printer<'_>, update: &Update<'
     }
     let mut changed = item.object.clone();
     changed["metadata"][update.map.field()] = update.apply(&item.object, kubectl.flags.bool("overwrite"))?;
+    kubectl.record(&mut changed);
     let mut patch = merge_diff(&item.object, &changed);
     if let version = kubectl.flags.string("resource-version")
         && !version.is_empty()

@@ -7,7 +7,7 @@ use labkit_api::protobuf::is_known;
 use serde_json::Value;
 
 use crate::changes;
-use crate::command::shared::{DRY_RUN, FILES, LOCAL, OUTPUT, SUBRESOURCE, field_manager};
+use crate::command::shared::{DRY_RUN, FILES, LOCAL, OUTPUT, RECORD, SUBRESOURCE, field_manager};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
@@ -31,9 +31,9 @@ kubectl patch pod web --type=json -p '[{"op": "remove", "path": "/metadata/label
         ],
         &[DRY_RUN, LOCAL, SUBRESOURCE, field_manager("kubectl-patch")],
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
-    refused: &["record"],
     operands: Operands::Objects,
     run: run!(patch),
     ..Command::DEFAULT
@@ -98,6 +98,7 @@ async fn patch_one(
             false => error,
         })?
     };
+    kubectl.record_afterwards(&item).await?;
     if printer.prints_objects() || kubectl.flags.is_set("output") {
         return printer.print(&patched, "").await;
     }

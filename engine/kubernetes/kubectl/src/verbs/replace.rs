@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::create::{creation, with_current_config};
 use super::delete::{DELETION, Deletion};
-use crate::command::shared::{DRY_RUN, FILES, OUTPUT, SUBRESOURCE, VALIDATE, field_manager};
+use crate::command::shared::{DRY_RUN, FILES, OUTPUT, RECORD, SUBRESOURCE, VALIDATE, field_manager};
 use crate::command::{Command, Flag, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result};
@@ -33,9 +33,9 @@ pub(super) static COMMAND: Command = Command {
         &[DRY_RUN, SAVE_CONFIG, SUBRESOURCE, VALIDATE, field_manager("kubectl-replace")],
         DELETION,
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
-    refused: &["record"],
     run: run!(replace),
     ..Command::DEFAULT
 };

@@ -6,7 +6,7 @@ use labkit_api::validation::is_env_var_name;
 use serde_json::{Map, Value, json};
 
 use super::{attach, logs};
-use crate::command::shared::{DRY_RUN, OUTPUT, field_manager};
+use crate::command::shared::{DRY_RUN, OUTPUT, RECORD, field_manager};
 use crate::command::{Command, Flag, run};
 use crate::containers::new::{self, PULL_POLICIES, TTY_NEEDS_STDIN};
 use crate::containers::{self, STREAMS, pod_running_timeout};
@@ -44,6 +44,7 @@ pub(super) static COMMAND: Command = Command {
         new::FLAGS,
         OVERRIDES,
         STREAMS,
+        &[RECORD],
         OUTPUT,
     ],
     refused: &[
@@ -52,7 +53,6 @@ pub(super) static COMMAND: Command = Command {
         "force",
         "grace-period",
         "kustomize",
-        "record",
         "recursive",
         "timeout",
         "wait",
@@ -196,6 +196,7 @@ fn collection_path(kubectl: &Kubectl, object: &Value) -> Result<String> {
 }
 
 async fn create(kubectl: &Kubectl, mut object: Value) -> Result<Value> {
+    kubectl.record(&mut object);
     if kubectl.dry_run() == DryRun::Client {
         if kubectl.has_explicit_namespace() {
             object["metadata"]["namespace"] = json!(kubectl.namespace()?);

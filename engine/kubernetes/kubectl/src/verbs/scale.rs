@@ -5,7 +5,7 @@ use std::time::Duration;
 use labkit_api::json::Json;
 use serde_json::{Value, json};
 
-use crate::command::shared::{ALL, DRY_RUN, FILES, OUTPUT, SELECTOR};
+use crate::command::shared::{ALL, DRY_RUN, FILES, OUTPUT, RECORD, SELECTOR};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
@@ -35,9 +35,9 @@ pub(super) static COMMAND: Command = Command {
         ],
         &[ALL, DRY_RUN, SELECTOR],
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
-    refused: &["record"],
     operands: Operands::ObjectsOf(TYPES),
     run: run!(scale),
     ..Command::DEFAULT
@@ -67,6 +67,7 @@ async fn scale(kubectl: &Kubectl) -> Result {
         let (path, timeout) = (format!("{}/scale", item.path()), flags.duration("timeout"));
         if kubectl.dry_run() != DryRun::Client {
             set_replicas(kubectl, &path, replicas).await?;
+            kubectl.record_afterwards(&item).await?;
         }
         if kubectl.dry_run() == DryRun::None && !timeout.is_zero() {
             let waited = kubectl.within(timeout, wait(kubectl, &path, replicas)).await;

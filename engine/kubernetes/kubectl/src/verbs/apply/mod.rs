@@ -12,7 +12,9 @@ use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::delete::{DELETION, Deletion};
-use crate::command::shared::{DRY_RUN, FILES, OUTPUT, SELECTOR, SUBRESOURCE, VALIDATE, field_manager};
+use crate::command::shared::{
+    DRY_RUN, FILES, OUTPUT, RECORD, SELECTOR, SUBRESOURCE, VALIDATE, field_manager,
+};
 use crate::command::{Command, Flag, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
@@ -46,9 +48,10 @@ pub(super) static COMMAND: Command = Command {
         MERGING,
         DELETION,
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
-    refused: &["all", "applyset", "openapi-patch", "prune", "prune-allowlist", "record"],
+    refused: &["all", "applyset", "openapi-patch", "prune", "prune-allowlist"],
     subcommands: &[&last_applied::SET, &last_applied::VIEW],
     refused_subcommands: &["edit-last-applied"],
     run: run!(apply),
@@ -59,12 +62,13 @@ async fn apply(kubectl: &Kubectl) -> Result {
     let deletion = Deletion::from_flags(kubectl).await?;
     check_flags(kubectl)?;
     let printer = Printer::new(kubectl)?.typed();
-    let (items, mut errors) = manifests(kubectl).await?.partial().await;
+    let (mut items, mut errors) = manifests(kubectl).await?.partial().await;
     if items.is_empty() && errors.is_empty() {
         return Err("no objects passed to apply".into());
     }
     let mut applied = Vec::new();
-    for item in &items {
+    for item in &mut items {
+        kubectl.record(&mut item.object);
         match apply_one(kubectl, &deletion, item).await {
             Ok((object, _)) if printer.prints_objects() => applied.push(sorted(&object)),
             Ok((object, operation)) => printer.print(&object, operation).await?,

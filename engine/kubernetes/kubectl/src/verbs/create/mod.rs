@@ -12,7 +12,7 @@ use labkit_api::json::Json;
 use labkit_api::patch::{LAST_APPLIED, with_last_applied};
 use serde_json::{Value, json};
 
-use crate::command::shared::{DRY_RUN, FILES, OUTPUT, SELECTOR, VALIDATE, field_manager};
+use crate::command::shared::{DRY_RUN, FILES, OUTPUT, RECORD, SELECTOR, VALIDATE, field_manager};
 use crate::command::{Command, Flag, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Result, error};
@@ -29,8 +29,13 @@ pub(super) static COMMAND: Command = Command {
     usage: "-f FILENAME",
     examples: "kubectl create -f pod.yaml\n\
         kubectl create deployment web --image=nginx --dry-run=client -o yaml",
-    flags: &[&[Flag::string("raw", "Send the file to this path as it is."), SELECTOR], FILES, WRITE, OUTPUT],
-    refused: &["edit", "record", "windows-line-endings"],
+    flags: &[
+        &[Flag::string("raw", "Send the file to this path as it is."), RECORD, SELECTOR],
+        FILES,
+        WRITE,
+        OUTPUT,
+    ],
+    refused: &["edit", "windows-line-endings"],
     subcommands: &[
         &access::CLUSTER_ROLE,
         &access::CLUSTER_ROLE_BINDING,
@@ -87,7 +92,9 @@ async fn create_item(kubectl: &Kubectl, printer: &Printer<'_>, item: Item) -> Re
 pub(super) fn with_current_config(kubectl: &Kubectl, manifest: &Value) -> Value {
     let has_saved_config = !manifest["metadata"]["annotations"][LAST_APPLIED].text().is_empty();
     let saves_config = has_saved_config || kubectl.flags.bool("save-config");
-    if saves_config { with_last_applied(manifest) } else { manifest.clone() }
+    let mut object = if saves_config { with_last_applied(manifest) } else { manifest.clone() };
+    kubectl.record(&mut object);
+    object
 }
 
 /// Returns the request that creates an object.

@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::revisions::{History, Revision, no_revisions};
 use super::{SUBCOMMAND, Workload, select};
+use crate::change_cause::CHANGE_CAUSE;
 use crate::command::shared::{FILES, OUTPUT, SELECTOR};
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
@@ -12,7 +13,6 @@ use crate::generate::typed;
 use crate::output::{Columns, Printer};
 use crate::selection::Item;
 use crate::verbs::describe::pod_template;
-use crate::verbs::label::CHANGE_CAUSE;
 
 pub(super) static COMMAND: Command = Command {
     name: "history",

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{CONTAINERS, FLAGS, FOR_WORKLOADS, Setter, containers, select};
 use crate::changes;
-use crate::command::shared::{FILES, OUTPUT, SELECTOR};
+use crate::command::shared::{FILES, OUTPUT, RECORD, SELECTOR};
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
@@ -18,7 +18,7 @@ pub(super) static IMAGE: Command = Command {
     summary: "Change the images of containers",
     usage: "(-f FILENAME | TYPE NAME) CONTAINER=IMAGE...",
     examples: "kubectl set image deployment/web nginx=nginx:1.27\nkubectl set image deployment/web '*=nginx:1.27'",
-    flags: &[FLAGS, &[SELECTOR], FILES, OUTPUT],
+    flags: &[FLAGS, &[RECORD, SELECTOR], FILES, OUTPUT],
     run: run!(image),
     ..FOR_WORKLOADS
 };
@@ -67,6 +67,7 @@ pub(super) static RESOURCES: Command = Command {
         &[CONTAINERS, SELECTOR],
         FLAGS,
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
     run: run!(resources),

@@ -27,7 +27,6 @@ const CONTAINERS: Flag =
 
 /// The defaults of a subcommand that changes a Pod or a Pod template.
 const FOR_WORKLOADS: Command = Command {
-    refused: &["record"],
     operands: Operands::ObjectsOf(&[
         "cronjobs",
         "daemonsets",
@@ -87,6 +86,7 @@ impl Setter {
 
     async fn save(&self, kubectl: &Kubectl, printer: &Printer<'_>, item: &Item, changed: &Value) -> Result {
         let mut changed = typed(changed)?;
+        kubectl.record(&mut changed);
         let patch = strategic_diff(&item.object, &changed);
         if patch == json!({}) && !self.sends_empty_patch {
             return Ok(());

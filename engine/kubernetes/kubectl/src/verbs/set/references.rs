@@ -6,7 +6,7 @@ use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::{FLAGS, FOR_WORKLOADS, Setter, pod_spec, select};
-use crate::command::shared::{self, FILES, OUTPUT};
+use crate::command::shared::{self, FILES, OUTPUT, RECORD};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
@@ -24,9 +24,9 @@ pub(super) static SELECTOR: Command = Command {
         )],
         FLAGS,
         FILES,
+        &[RECORD],
         OUTPUT,
     ],
-    refused: &["record"],
     operands: Operands::ObjectsOf(&["services"]),
     run: run!(selector),
     ..Command::DEFAULT
@@ -62,7 +62,7 @@ pub(super) static SERVICE_ACCOUNT: Command = Command {
     aliases: &["sa"],
     summary: "Change the ServiceAccount of a Pod template",
     usage: "(-f FILENAME | TYPE NAME) SERVICE_ACCOUNT",
-    flags: &[FLAGS, FILES, OUTPUT],
+    flags: &[FLAGS, &[RECORD], FILES, OUTPUT],
     run: run!(service_account),
     ..FOR_WORKLOADS
 };
