@@ -49,8 +49,8 @@ pub use call::{Call, CommandLine, CommandResult};
 pub use catcher::SignalCatcher;
 pub use columns::columns;
 pub use commands::{
-    ChangedLines, KERNEL_RELEASE, changed_lines, jq, lines_of, parse_time, report_missing_program,
-    tool_names, yq,
+    ChangedLines, KERNEL_RELEASE, changed_lines, is_command, jq, lines_of, parse_time,
+    report_missing_program, tool_names, yq,
 };
 pub use context::{Editor, LazyFiles, LogWriter, PATH_DEFAULT, ProcessContext, Runtime, lazy_files};
 pub use credentials::{Capabilities, Credentials, Owner};
@@ -68,7 +68,7 @@ pub use sockets::{
 };
 pub use start::{find_program, run, run_in, spawn};
 pub use streams::{Io, Sink, Stdin, StdinClient, StdinWriter, StreamError, for_terminal};
-pub use syntax::{Dialect, comments};
+pub use syntax::{Dialect, comments, is_unfinished};
 pub use terminal::{History, RawMode, TypedInput};
 pub use volume::{Content, FileError, FileView, Volume, VolumeFiles};
 

@@ -70,6 +70,10 @@ impl LocalPorts {
         self.locked().get(&(own, port)).filter(|open| is_inside || !open.is_on_loopback).cloned()
     }
 
+    pub fn count(&self) -> usize {
+        self.locked().len()
+    }
+
     fn locked(&self) -> MutexGuard<'_, BTreeMap<(Ipv4Addr, u16), LocalPort>> {
         let mut ports = self.0.lock();
         ports.retain(|_, open| !open.backlog.is_closed());

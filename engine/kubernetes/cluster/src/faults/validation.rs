@@ -87,10 +87,16 @@ impl Components<'_> {
             Some(("etcd", member)) if self.members == EtcdMembers::Unknown => {
                 Ok(Target::Etcd(member.to_owned()))
             }
-            _ => Err(FaultError::UnknownTarget {
-                target: name.to_owned(),
-                known: self.targets.iter().map(Target::to_string).collect(),
-            }),
+            _ => {
+                let mut known: Vec<String> = self.targets.iter().map(Target::to_string).collect();
+                // For the name of a node, only its machine and its components are of interest.
+                let is_of_node =
+                    |target: &String| target.split_once('/').is_some_and(|(_, node)| node == name);
+                if known.iter().any(is_of_node) {
+                    known.retain(is_of_node);
+                }
+                Err(FaultError::UnknownTarget { target: name.to_owned(), known })
+            }
         }
     }
 

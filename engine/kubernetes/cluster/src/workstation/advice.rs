@@ -6,10 +6,9 @@ use labkit_network::parse_range;
 use labkit_shell::{Unreached, is_on_internet};
 use labkit_text::{Text, text};
 
+use super::SERVICES;
 use crate::cluster::Inner;
 use crate::layout::{API_SERVER_PORT, OUTSIDE_ADDRESS, kubernetes_service_range, pod_range};
-
-const SERVICES: &str = "/registry/services/specs/";
 
 pub(super) fn advice(inner: &Inner, unreached: Unreached<'_>) -> Option<Text> {
     match unreached {

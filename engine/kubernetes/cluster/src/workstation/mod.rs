@@ -2,9 +2,11 @@
 //! their requests, not the commands that sent them.
 //!
 //! - `advice`: explains why an address cannot be reached. `etcd`: the student's own etcd. `servers`: what listens there.
+//! - `localhost`: the ports of Services at localhost.
 
 mod advice;
 mod etcd;
+mod localhost;
 pub(crate) mod servers;
 
 use std::collections::BTreeMap;
@@ -31,6 +33,8 @@ use crate::container_programs::etcdctl::{self, RealSleep};
 use crate::container_programs::etcdutl;
 use crate::kubeconfig::{renew_kubeconfig, with_kubeadm_names};
 use crate::layout::{API_SERVER_PORT, OUTSIDE_ADDRESS};
+
+const SERVICES: &str = "/registry/services/specs/";
 
 impl Cluster {
     /// Starts a workstation with kubectl and etcdctl, and writes their configuration.
@@ -73,6 +77,11 @@ impl Cluster {
     /// Returns the sockets of the workstation, whose advice is in this language.
     pub fn workstation_sockets(&self, language: Language) -> Arc<dyn Sockets> {
         Arc::new(WorkstationSockets(self.clone(), language))
+    }
+
+    /// Counts the ports that commands on the workstation have opened, as `kubectl port-forward` does.
+    pub fn workstation_port_count(&self) -> usize {
+        self.inner.workstation.ports.count()
     }
 
     /// Adds kubeadm's names for the cluster and the context to the kubeconfig of a workstation.
@@ -124,6 +133,8 @@ impl Sockets for WorkstationSockets {
             if let Some(open) = inner.workstation.ports.find(OUTSIDE_ADDRESS, port, true).filter(|_| is_own) {
                 return open.send(message).await;
             }
+            let forwarded = if is_own { localhost::forwarded(&inner, port) } else { None };
+            let (address, port) = forwarded.unwrap_or((address, port));
             let balanced = || inner.cloud.as_ref()?.backend(address, &*inner);
             match (
                 inner.machine_at(address).map(|node| node.config().name.clone()).or_else(balanced),

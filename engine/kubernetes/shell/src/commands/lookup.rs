@@ -102,6 +102,11 @@ pub fn report_missing_program(context: &ProcessContext, name: &str) {
     }
 }
 
+/// Whether a name is that of a builtin, or of a tool that every shell has.
+pub fn is_command(name: &str) -> bool {
+    command(name).is_some()
+}
+
 /// Returns the names of the tools that every shell has.
 pub fn tool_names() -> impl Iterator<Item = &'static str> {
     COMMANDS.iter().filter(|command| command.is_in_bin).map(|command| command.name)

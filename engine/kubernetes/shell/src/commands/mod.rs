@@ -58,7 +58,7 @@ pub use self::jq::jq;
 pub(crate) use self::lookup::{
     Code, ExecError, Executable, Lookup, find_builtin, is_shell, load, look_up, names, shell_command,
 };
-pub use self::lookup::{report_missing_program, tool_names};
+pub use self::lookup::{is_command, report_missing_program, tool_names};
 pub use self::system::KERNEL_RELEASE;
 use self::usage::Usage;
 pub use self::yq::yq;

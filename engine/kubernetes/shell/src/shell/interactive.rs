@@ -49,11 +49,11 @@ impl Shell {
                 }
             };
             text.extend([line.as_str(), "\n"]);
+            if syntax::is_unfinished(&text) {
+                continue;
+            }
             let flow = match syntax::parse(&text) {
-                // A backslash at the end continues the line, unless it is escaped or in a comment.
-                Ok(_) if line.ends_with('\\') && syntax::parse(&format!("{text}&& :")).is_ok() => continue,
                 Ok(list) => self.run_typed(&list, &mut interrupts, &io, io.clone(), None).await,
-                Err(error) if error.is_unfinished() => continue,
                 Err(error) => {
                     for message in [error.to_string()].into_iter().chain(pasted::note(&text)) {
                         self.print_error(&message, &io).await;

@@ -209,6 +209,15 @@ pub fn comments(script: &str) -> Option<Vec<Range<usize>>> {
     Some(parser.comments.into_iter().map(|(start, end)| offsets[start]..offsets[end]).collect())
 }
 
+/// Whether a shell that has read these lines asks for another one.
+pub fn is_unfinished(lines: &str) -> bool {
+    match parse(lines) {
+        // A backslash at the end continues the line, unless it is escaped or in a comment.
+        Ok(_) => lines.ends_with("\\\n") && parse(&format!("{lines}&& :")).is_ok(),
+        Err(error) => error.is_unfinished(),
+    }
+}
+
 /// Returns a word that expands to exactly this text.
 pub(super) fn single_quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
