@@ -45,6 +45,9 @@ impl CheckVerb for Script {
         if self.may_fail {
             validator.report(&format!("{at}/mayFail"), text!("only a step can have `mayFail`"));
         }
+        if self.keeps_running {
+            validator.report(&format!("{at}/keepsRunning"), text!("only a step can have `keepsRunning`"));
+        }
     }
 }
 

@@ -23,6 +23,8 @@ use crate::step_verb::{RequestTarget, StepContext, StepVerb};
 
 /// The longest time for which a script may run.
 const MINUTES_MAX: u64 = 10;
+/// The time in which a script that keeps running does its setup.
+const HEAD_START: Duration = Duration::from_secs(3 * 60);
 /// The size of the end of each stream that is kept.
 const OUTPUT_BYTES_MAX: usize = 64 << 10;
 
@@ -47,6 +49,10 @@ pub struct Script {
     /// Whether the step succeeds even if the script fails or does not end. A check cannot have this field.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_fail: bool,
+    /// Whether the script goes on beside the student, as one that ends with `kubectl port-forward` must. The step waits
+    /// for it for at most three minutes. A check cannot have this field.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_running: bool,
     /// The content of the file in base64. labkit fills it in.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base64: Option<String>,
@@ -59,14 +65,37 @@ enum Place {
 }
 
 impl Script {
+    pub const TIME_MAX: Duration = Duration::from_secs(MINUTES_MAX * 60);
+
     /// Runs the script on its node or in its container. Fails if it cannot start, or does not end.
     pub async fn execute(&self, run: &Run) -> Result<CommandOutput, Text> {
         let command = self.command_line()?;
         let nodes = run.cluster.simulation().map(|simulation| simulation.spec().node_names());
         match self.place(&nodes.unwrap_or_default())? {
-            Place::Node(node) => run_on_node(run, &node, command).await,
-            Place::Container { of, name } => within_limit(run_in_container(run, &of, name, command)).await,
+            Place::Node(node) => run_on_node(run, self, &node, command).await,
+            Place::Container { of, name } => {
+                self.within_limit(run_in_container(run, &of, name, command)).await
+            }
         }
+    }
+
+    async fn within_limit<T>(&self, work: impl Future<Output = T>) -> Result<T, Text> {
+        if self.keeps_running {
+            return Ok(work.await);
+        }
+        let ended = tokio::time::timeout(Script::TIME_MAX, work).await;
+        ended.map_err(|_| text!("the script had not ended after {MINUTES_MAX} minutes, so labkit stopped it"))
+    }
+
+    /// Like [`Script::execute`], but returns `None` if the script is left running.
+    async fn start(&self, run: &Arc<Run>) -> Option<Result<CommandOutput, Text>> {
+        if !self.keeps_running {
+            return Some(self.execute(run).await);
+        }
+        let script = self.clone();
+        let own_run = run.clone();
+        let running = run.component().spawn(async move { script.execute(&own_run).await });
+        tokio::time::timeout(HEAD_START, running).await.ok()?.ok()
     }
 
     pub fn runs_in_pod(&self) -> bool {
@@ -117,13 +146,13 @@ pub fn last_line(output: &CommandOutput) -> Option<&str> {
         .map(str::trim)
 }
 
-async fn within_limit<T>(work: impl Future<Output = T>) -> Result<T, Text> {
-    let ended = tokio::time::timeout(Duration::from_secs(MINUTES_MAX * 60), work).await;
-    ended.map_err(|_| text!("the script had not ended after {MINUTES_MAX} minutes, so labkit stopped it"))
-}
-
 /// Runs `env` with these arguments on a node. A node without a kubeconfig gets one for that time.
-async fn run_on_node(run: &Run, node: &str, arguments: Vec<String>) -> Result<CommandOutput, Text> {
+async fn run_on_node(
+    run: &Run,
+    script: &Script,
+    node: &str,
+    arguments: Vec<String>,
+) -> Result<CommandOutput, Text> {
     let machine = run.simulation().machine(node).ok_or_else(|| text!("there is no node {node}"))?;
     let kubeconfig =
         if machine.read_file(ROOT_KUBECONFIG).is_ok() { None } else { kubeconfig_for_nodes(run).await };
@@ -133,7 +162,7 @@ async fn run_on_node(run: &Run, node: &str, arguments: Vec<String>) -> Result<Co
         command.push(format!("KUBECONFIG={SCRIPT_KUBECONFIG}"));
     }
     command.extend(arguments);
-    let ended = within_limit(output_on_node(run, node, command)).await;
+    let ended = script.within_limit(output_on_node(run, node, command)).await;
     if kubeconfig.is_some() {
         // The script may have removed it.
         let _ = machine.remove_file(SCRIPT_KUBECONFIG);
@@ -200,9 +229,10 @@ impl StepVerb for Script {
 
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
-            let ended = match self.execute(run).await {
-                Err(_) if self.may_fail => return Ok(String::new()),
-                ended => ended?,
+            let ended = match self.start(run).await {
+                None => return Ok(String::new()),
+                Some(Err(_)) if self.may_fail => return Ok(String::new()),
+                Some(ended) => ended?,
             };
             let output = ended.stdout.trim_end().to_owned();
             if ended.code == 0 || self.may_fail {
