@@ -30,8 +30,10 @@ pub enum Period {
 }
 
 verbs! {
-    /// A check has exactly one verb, its points, and at most one of eventually, always, never, throughout and sometime.
-    /// A task is judged when its cluster has come to rest, and a state such as runs has to last for two minutes.
+    /// A check has its points and exactly one verb. Most goals need one of these six: `runs: deployment/web`,
+    /// `has: {of: configmap/prices, fields: {data: {tea: "4"}}}`, `reach: {from: pod/client, to: service/web}`,
+    /// `exec: {in: pod/web, command: test -f /data/ok}`, `changed: {of: pod/web, how: deleted}` and
+    /// `answer: {form: {type: number}, equals: "3"}`. The reference of lab.yaml lists the others.
     pub struct Check ("check") does CheckVerb {
         /// A short name, unique in its task.
         #[serde(default, skip_serializing_if = "String::is_empty")]

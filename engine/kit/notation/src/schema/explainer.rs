@@ -20,6 +20,8 @@ const QUOTED_MAX: usize = 200;
 const QUOTED_VALUE_MAX: usize = 40;
 /// A message lists the fields of an expected mapping only if there are at most this many.
 const LISTED_FIELDS_MAX: usize = 8;
+/// Beside an example, a longer list of fields would hide it.
+const FIELDS_BESIDE_EXAMPLE_MAX: usize = 24;
 
 /// A known field that an unknown one is probably a misspelling of.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -91,7 +93,10 @@ impl Explainer {
             }
             ValidationErrorKind::Type { kind } => {
                 let problem = at_value(mismatch(&name, self.expected_type(error, kind), found));
-                Diagnostic { help: quoting_help(error.instance(), kind), ..problem }
+                Diagnostic {
+                    help: quoting_help(error.instance(), kind).or_else(|| self.example(error)),
+                    ..problem
+                }
             }
             ValidationErrorKind::Constant { expected_value } => {
                 at_value(mismatch(&name, describe_value(expected_value), found))
@@ -194,7 +199,14 @@ impl Explainer {
         }
         types.dedup();
         let message = mismatch(&field_prefix(here), join_with_or(&types), describe_value(error.instance()));
-        problems.push(document.problem(here, Part::Value, message));
+        let problem = document.problem(here, Part::Value, message);
+        let help = branches.iter().flatten().find_map(|branch| match branch.kind() {
+            ValidationErrorKind::Type { kind } => {
+                quoting_help(error.instance(), kind).or_else(|| self.example(branch))
+            }
+            _ => None,
+        });
+        problems.push(Diagnostic { help, ..problem });
     }
 
     /// Returns the known fields that resemble the unknown ones of an error.
@@ -217,13 +229,26 @@ impl Explainer {
         let help = match did_you_mean(field, known.iter().copied()) {
             Some(near) => text!("did you mean `{near}`?"),
             None => {
+                let is_short = known.len() <= FIELDS_BESIDE_EXAMPLE_MAX;
                 let known = list_of(known);
-                text!("valid fields: {known}")
+                let fields = text!("valid fields: {known}");
+                match self.example(error) {
+                    Some(example) if is_short => Text::joined([&example, &fields], "\n"),
+                    Some(example) => example,
+                    None => fields,
+                }
             }
         };
         let pointer = format!("{}/{}", error.instance_path().as_str(), escaped(field));
         let message = text!("unknown field `{field}`", field = shortened(field, QUOTED_MAX));
         document.problem(&pointer, Part::Key, message).with_help(help)
+    }
+
+    /// Returns the description of a mapping if it shows a line to write, such as `runs: deployment/web`.
+    fn example(&self, error: &ValidationError<'_>) -> Option<Text> {
+        let description = self.sibling(error, &["description"])?.as_str()?;
+        let mut code_spans = description.split('`').skip(1).step_by(2);
+        code_spans.any(|code| code.contains(": ")).then(|| translated(description))
     }
 
     /// Describes the types that the schema allows, such as "a string or a list".
@@ -268,6 +293,7 @@ fn quoting_help(value: &Value, expected: &TypeKind) -> Option<Text> {
     match value {
         // YAML reads True, without quotes, as a boolean.
         Value::Bool(_) if expects_string => Some(text!("put it in quotes")),
+        Value::Number(number) if expects_string => Some(text!("put it in quotes: \"{number}\"")),
         Value::String(text) if text.parse::<f64>().is_ok_and(f64::is_finite) => {
             Some(text!("a number in quotes is text; remove the quotes"))
         }

@@ -50,6 +50,11 @@ pub fn stored_objects(run: &Run) -> Vec<Bytes> {
     stored.filter(|stored| !is_routine_key(&stored.key)).map(|stored| stored.value).collect()
 }
 
+/// Whether a node is starting or stopping a pod.
+pub fn has_unsettled_pod(run: &Run) -> bool {
+    sample(run, &Sample::default()).has_unsettled_pod
+}
+
 /// The fields of a pod that tell whether it has settled. Decoding all of it would add a tenth to the cost of a pod.
 #[derive(Default, Deserialize)]
 #[serde(default)]

@@ -1,7 +1,7 @@
 //! Names that are available in a lab's expressions, and validation of expressions against them.
 
 use labkit_notation::cel::{Cel, VARIABLES};
-use labkit_notation::document::suggestion;
+use labkit_notation::document::{did_you_mean, suggestion};
 use labkit_text::{Text, text};
 
 /// Names that are available in a lab's expressions.
@@ -28,6 +28,9 @@ impl KnownNames {
             if !known().any(|known| known == name) {
                 if self.variants.iter().any(|variant| variant == name) {
                     return Some(variant_message(name));
+                }
+                if source.trim() == name && did_you_mean(name, known()).is_none() {
+                    return Some(text!("unknown variable `{name}`; for the word itself, write \"'{name}'\""));
                 }
                 let known: Vec<&str> = known().chain(self.variants.iter().map(String::as_str)).collect();
                 let help = suggestion(name, known.iter().copied());

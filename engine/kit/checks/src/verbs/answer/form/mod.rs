@@ -46,7 +46,7 @@ pub enum AnswerType {
     Written,
 }
 
-/// The question's type and its candidates. Any other answer is refused, and costs no try.
+/// The question's type and its candidates, as in `form: {type: number}`. Any other answer is refused, and costs no try.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct AnswerForm {
