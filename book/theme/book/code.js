@@ -6,6 +6,8 @@ import { element, icon, loadScript } from "./page.js";
 /** A command of a terminal session: the prompt, and the line with its continuations. */
 const COMMAND = /^\$ ((?:.*\\\n)*.*)/m;
 
+export const SHELL = ":is(:not([class*=language-]), .language-sh, .language-bash, .language-shell)";
+
 const COPY = "M9 9h11v11H9zM5 15H4V4h11v1";
 const COPIED = "m5 12.5 4.5 4.5L19 7.5";
 
@@ -90,6 +92,8 @@ export function enhanceCode() {
   for (const code of document.querySelectorAll("main :is(p, li, td) > code")) keepWordsWhole(code);
   const blocks = [...document.querySelectorAll("main pre > code")];
   for (const code of blocks) {
+    // The prompts in a block of shell commands show that its other lines are output.
+    if (code.matches(SHELL) && code.textContent?.trimStart().startsWith("$ ")) code.className = "language-console";
     if (code.matches(".language-console")) markCommands(code);
     code.parentElement?.classList.add("code");
     code.after(element("div", { class: "code-actions" }, copyButton(code)));

@@ -54,7 +54,9 @@ function revealCurrentPage() {
 
 /** Lists the sections and tasks of the page, and highlights the one that is being read. */
 function addOutline() {
-  const sections = [...document.querySelectorAll("html:not(.print) main > :is(h2, .task)[id]")];
+  // The tasks of a guided lab repeat its headings.
+  const listed = document.querySelector("[data-guided]") ? "h2, h3" : "h2, .task";
+  const sections = [...document.querySelectorAll(`html:not(.print) main > :is(${listed})[id]`)];
   if (sections.length < 2) return;
   const links = sections.map((section) => {
     const parts = section.matches(".task") ? [...section.querySelectorAll(".label > :is(.kind, .title)")] : [section];

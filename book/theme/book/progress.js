@@ -81,7 +81,7 @@ const progressOfLink = (link) => progressOf(labOfLink(link));
 
 /** @param {Element} session */
 function renderSession(session) {
-  const links = [...session.querySelectorAll("li a")];
+  const links = [...session.querySelectorAll("li:not(.reading) a")];
   for (const link of links) {
     const progress = progressOfLink(link);
     const points = link.querySelector(".points");

@@ -1,10 +1,14 @@
 // Makes the commands in the text clickable. A code block holds commands if it has no language, or that of a shell.
 
-import { wholeWords } from "../book/code.js";
+import { SHELL, wholeWords } from "../book/code.js";
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 
-const SCRIPT = "main pre > code:is(:not([class*=language-]), .language-sh, .language-bash, .language-shell)";
+const SCRIPT = `main pre > code${SHELL}`;
+
+/** Whether a command without a here-document ends inside a quoted text. @param {string} command */
+const hasOpenQuote = (command) =>
+  !command.includes("<<") && /['"]/.test(command.replace(/\\.|'[^']*'|"(?:\\.|[^"\\])*"|(?:^|\s)#.*/g, ""));
 
 /** Splits a script into commands. Each part keeps its line ends. @param {string} script */
 function splitCommands(script) {
@@ -15,7 +19,9 @@ function splitCommands(script) {
   for (const line of script.split(/(?<=\n)/)) {
     const before = commands.at(-1) ?? "";
     const isContinued =
-      /(\\|\||&&)\s*$/.test(before) || /^(\s+\S|(done|fi|esac|else|elif|then|do)\b|[})'"])/.test(line);
+      /(\\|\||&&)\s*$/.test(before) ||
+      hasOpenQuote(before) ||
+      /^(\s+\S|(done|fi|esac|else|elif|then|do)\b|[})'"])/.test(line);
     commands.push(delimiter || isContinued ? (commands.pop() ?? "") + line : line);
     if (delimiter === undefined) delimiter = line.match(/(?<!<)<<-?\s*['"]?(\w+)/)?.[1];
     else if (line.trim() === delimiter) delimiter = undefined;
@@ -51,7 +57,7 @@ export const clickableCommand = (command) =>
 export function enableCommands(insert) {
   for (const code of document.querySelectorAll(SCRIPT)) {
     const rows = splitCommands(code.textContent ?? "").map((command) =>
-      /^\s*(#|$)/.test(command) ? command : clickableCommand(command),
+      /^\s*(#|$)/.test(command) ? element("span", { class: "lab-comment" }, command) : clickableCommand(command),
     );
     code.replaceChildren(...rows);
   }

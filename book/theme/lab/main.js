@@ -8,7 +8,7 @@ import { enableCommands } from "./commands.js";
 import { button } from "./controls.js";
 import { findHost } from "./host.js";
 import { goneNotice, stateOfWork } from "./keeping.js";
-import { offerShapes, workNameOf } from "./shapes.js";
+import { offerShapes, shapeOf, workNameOf } from "./shapes.js";
 import { studentField } from "./student.js";
 
 /** @import { Host } from "./connection" */
@@ -65,7 +65,7 @@ function opener(start, options) {
 async function offerStart(place, host) {
   const lab = place.dataset.lab ?? null;
   const shapes = lab ? null : place.querySelector("select");
-  const chosenShape = shapes ? await offerShapes(shapes) : () => undefined;
+  const chosenShape = shapes ? await offerShapes(shapes) : () => shapeOf(place);
   let shape = chosenShape();
   let state = await stateOfWork(workNameOf(lab, shape), host);
   if (state === "gone" && !member) place.before(goneNotice());

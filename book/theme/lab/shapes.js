@@ -18,6 +18,9 @@ export const shapeOfWork = (name) => Object.entries(WORK_NAMES).find(([, own]) =
 /** @param {string | null} text @returns {text is Shape} */
 const isShape = (text) => text !== null && Object.hasOwn(WORK_NAMES, text);
 
+/** Returns the shape that a page states. @param {HTMLElement} place */
+export const shapeOf = ({ dataset: { shape = null } }) => (isShape(shape) ? shape : undefined);
+
 /** Returns the shape in the address, or else the reader's last choice, or else that of earlier work. @returns {Promise<Shape>} */
 async function firstShape() {
   const chosen = [new URLSearchParams(location.search).get("shape"), stored(CHOICE)].find(isShape);

@@ -25,6 +25,8 @@ const TASK_END = ".task, h1, h2, :is(h3, h4):has(+ .task), details.results, deta
 export class TaskText {
   /** @type {Section[]} */
   #sections = [];
+  /** A guided lab's whole text stays open, and the reader scrolls it. */
+  isGuided = document.querySelector(".lab-start[data-guided]") !== null;
 
   /** @param {TaskView[]} tasks @param {{ retry(task: string): void }} actions */
   constructor(tasks, actions) {
@@ -36,7 +38,7 @@ export class TaskText {
       const after = blocksAfter(card, TASK_END);
       card.tabIndex = -1;
       card.querySelector(".kind")?.after(status);
-      if (after.length > 0) card.append(readAheadButton([...before, ...after]));
+      if (after.length > 0 && !this.isGuided) card.append(readAheadButton([...before, ...after]));
       const retry = element("p", { class: "lab-retry lab-live" }, retryButton(task.id, index, actions));
       card.append(retry);
       this.#sections.push({ card, status, retry, before, after });
@@ -52,13 +54,21 @@ export class TaskText {
       status.textContent = label;
       retry.hidden = step.results.tasks[index].state !== "skipped";
       markChecks(card, step.results.tasks[index]);
-      for (const block of [...before, ...after]) block.classList.toggle("lab-later", state === "later");
+      const isFolded = state === "later" && !this.isGuided;
+      for (const block of [...before, ...after]) block.classList.toggle("lab-later", isFolded);
     }
   }
 
   /** @param {number} index */
   cardOf(index) {
     return this.#sections[index].card;
+  }
+
+  /** Opens the collapsed sections that contain a task. @param {number} index */
+  unfold(index) {
+    for (const details of document.querySelectorAll("details")) {
+      if (details.contains(this.cardOf(index))) details.open = true;
+    }
   }
 
   /** Returns the last block of a task. @param {number} index */

@@ -138,11 +138,16 @@ export class Tasks {
     this.#showQuestions(step, this.#text);
     this.panel.update(step);
     this.bar.update(step);
-    if (isNewTask && previous) this.#showTask();
-    else if (this.#hasJustStarted) this.#returnToTask(step, this.#text);
-    else if (step.isDone && step.isLast && !previous?.isDone) this.#showEnd();
+    if (!this.#text.isGuided) this.#scroll(step, previous, this.#text);
     this.#hasJustStarted = false;
     this.#record(step);
+  }
+
+  /** @param {Step} step @param {Step | undefined} previous @param {TaskText} text */
+  #scroll(step, previous, text) {
+    if (previous && step.index !== previous.index) this.#showTask();
+    else if (this.#hasJustStarted) this.#returnToTask(step, text);
+    else if (step.isDone && step.isLast && !previous?.isDone) this.#showEnd();
   }
 
   /** Moves the panel to a task. @param {Step} step @param {TaskText} text */
@@ -152,6 +157,7 @@ export class Tasks {
       for (const part of replaced) part.classList.remove("lab-replaced");
     }
     this.#questions.clear();
+    text.unfold(index);
     text.endOf(index).after(this.panel.element);
   }
 

@@ -9,7 +9,8 @@ tasks:
   - id: deploy                    # its text and its hints are in README.md and README.ko.md, at {{task deploy}}
     title: {en: Deploy it, ko: 배포하기}
     checks:
-      - id: two-run               # labkit writes the title, and explains a failure
+      - id: two-run               # labkit explains a failure
+        title: {en: Two pods of web run, ko: web의 Pod 두 개가 실행 중}
         points: 6
         runs: {of: deployment/web, image: nginx, pods: 2}
       - id: who-made-them

@@ -379,7 +379,10 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Claim(arguments) => claim::run(screen, &arguments),
         Command::Run(arguments) => run::run(screen, global, &arguments),
         Command::Grade(arguments) => grade::run(screen, global, &arguments),
-        Command::Lint(arguments) => lint::run(screen, global, &arguments),
+        #[cfg(feature = "book")]
+        Command::Lint(arguments) => lint::run(screen, global, &arguments, book::check),
+        #[cfg(not(feature = "book"))]
+        Command::Lint(arguments) => lint::run(screen, global, &arguments, |_, _| Ok(())),
         Command::Pack(arguments) => pack::run(screen, global, &arguments),
         Command::New(NewCommand::Lab(arguments)) if arguments.draft.demonstrate => {
             let stage = new::demonstration(screen, &arguments)?;

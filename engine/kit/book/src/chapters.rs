@@ -89,6 +89,18 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
     if errors.is_empty() { Ok(book) } else { Err(BookError::Directives(errors)) }
 }
 
+/// Returns the mistakes in the pages of the course, each as `FILE:LINE: MESSAGE`.
+pub fn mistakes(contents: &Contents) -> Vec<Text> {
+    let templates = Templates::new(contents.language);
+    let scope = Scope { templates: &templates, contents, depth: 0, lab: None, lesson: None };
+    let mut errors = Vec::new();
+    for page in contents.pages.iter().flatten() {
+        author_chapter(page, scope, &mut errors);
+    }
+    session_chapters(scope, &mut errors);
+    errors
+}
+
 /// Links a finished chapter to its translations, and the numbers of labs in it to their pages.
 fn add_links(chapter: &mut Chapter, contents: &Contents) {
     let Some(path) = &mut chapter.path else { return };
@@ -116,7 +128,12 @@ fn session_chapters(scope: Scope<'_>, errors: &mut Vec<Text>) -> Vec<BookItem> {
     for session in sessions {
         items.push(BookItem::PartTitle(session.title.clone()));
         items.extend(session.chapter.iter().map(|page| author_chapter(page, scope, errors)));
-        items.extend(session.labs.iter().map(|lab| lab_chapter(lab, scope, errors)));
+        for lab in std::iter::once(None).chain(session.labs.iter().map(Some)) {
+            items.extend(lab.map(|lab| lab_chapter(lab, scope, errors)));
+            let folder = lab.map(|lab| &lab.folder);
+            let following = session.pages.iter().filter(|listed| listed.after.as_ref() == folder);
+            items.extend(following.map(|listed| author_chapter(&listed.page, scope, errors)));
+        }
     }
     if sessions.iter().any(|session| session.lecturer.is_some()) {
         items.push(BookItem::PartTitle(text!("Lecturer's notes").in_language(scope.templates.language)));
@@ -136,7 +153,8 @@ fn lab_chapter(lab: &LabPage, scope: Scope<'_>, errors: &mut Vec<Text>) -> BookI
     let place = lab.chapter();
     let scope =
         Scope { depth: depth(place.as_ref()), lab: Some(lab), lesson: lesson_at(&place, scope), ..scope };
-    let prose = expand(&format!("labs/{}/{readme}", lab.folder), &lab.prose, scope, errors);
+    let root = if scope.contents.is_custom_course() { "" } else { "labs/" };
+    let prose = expand(&format!("{root}{}/{readme}", lab.folder), &lab.prose, scope, errors);
     // The title comes from lab.yaml.
     let start = without_title(&Page::parse(&prose).blocks).first().map_or(prose.len(), |block| block.start);
     let prose = &prose[start..];

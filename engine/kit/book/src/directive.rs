@@ -13,6 +13,7 @@ use crate::Language;
 use crate::chapters::Contents;
 use crate::diagram::Diagram;
 use crate::drills::DrillsPage;
+use crate::emoji::with_emoji;
 use crate::exam::ExamPage;
 use crate::figure;
 use crate::kubectl::commands;
@@ -126,7 +127,8 @@ fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<St
             let known = [&Directive::IN_LABS[..], &Directive::IN_CHAPTERS].concat().join(", ");
             Err(text!("unknown directive `{name}`; available: {known}"))
         }
-        _ => Ok(block.source.to_string()),
+        Kind::Code { .. } => Ok(block.source.to_string()),
+        _ => Ok(with_emoji(&block.source)),
     }
 }
 
@@ -150,6 +152,7 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
         // No reader sees these.
         Directive::Text(_) => String::new(),
         Directive::Begin => templates.render("begin", &course_data),
+        Directive::Playground => templates.render("playground", &()),
         Directive::Commands => templates.render("commands", &scope.contents.commands),
         Directive::Course => templates.render("course", &course_data),
         Directive::Drills => course.drills.iter().map(|drills| templates.render("drills", drills)).collect(),

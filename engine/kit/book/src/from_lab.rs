@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use labkit_checks::Task;
 use labkit_course::syllabus::Syllabus;
 use labkit_course::translations::choose;
-use labkit_course::{Availability, Lab, LabEntry, LabFolder, Page};
+use labkit_course::{Availability, CHAPTERS, Lab, LabEntry, LabFolder, Page};
 use labkit_reports::report::Verdict;
 
 use crate::chapters::Contents;
@@ -14,8 +14,8 @@ use crate::drills::DrillsPage;
 use crate::exam::ExamPage;
 use crate::links::{Places, Source, follow_links};
 use crate::page::{
-    AuthorPage, CheckPage, CoursePage, HintPage, LabPage, LinkedPage, ResultRow, RunPage, SessionPage,
-    TaskPage,
+    AuthorPage, CheckPage, CoursePage, HintPage, LabPage, LinkedPage, ListedPage, ResultRow, RunPage,
+    SessionPage, TaskPage,
 };
 use crate::templates::Templates;
 use crate::{Audience, Language, ReferenceRun, Runs, custom_course, plain};
@@ -108,12 +108,24 @@ impl PageBuilder<'_> {
             let title = session.title.in_language(self.language);
             let mut chapter = None;
             let mut lecturer = None;
+            let mut listed = Vec::new();
             if let Some(pages) = course.sessions.get(&session.id) {
+                for (entry, page) in session.pages.iter().zip(&pages.listed) {
+                    let after = entry.after.as_deref().and_then(|after| folder_of_entry(after, &labs));
+                    listed.extend(self.page(page, &title).map(|page| ListedPage { after, page }));
+                }
                 chapter = pages.chapter.as_ref().and_then(|page| self.page(page, &title));
                 lecturer = pages.lecturer.as_ref().and_then(|page| self.page(page, &title));
             }
             let title = numbered(title, &labs);
-            sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
+            sessions.push(SessionPage {
+                id: session.id.clone(),
+                title,
+                labs,
+                chapter,
+                pages: listed,
+                lecturer,
+            });
         }
         sessions
     }
@@ -171,6 +183,12 @@ impl PageBuilder<'_> {
     }
 }
 
+/// Returns the folder of the lab that an entry of `course.yaml` stands for.
+fn folder_of_entry(entry: &str, labs: &[LabPage]) -> Option<String> {
+    let entry = LabEntry::new(entry);
+    labs.iter().find(|lab| lab.id == entry.name()).map(|lab| lab.folder.clone())
+}
+
 /// Prefixes the title of a session with the number that its labs share, unless the author has numbered it.
 fn numbered(title: String, labs: &[LabPage]) -> String {
     let numbers: BTreeSet<_> = labs.iter().map(|lab| lab.number.as_deref()?.split('.').next()).collect();
@@ -184,8 +202,8 @@ fn numbered(title: String, labs: &[LabPage]) -> String {
 fn places(input: &BookInput<'_>) -> Places {
     let course = input.audience.course();
     let labs = course.labs.keys().map(|path| (format!("{path}/README.md"), format!("labs/{path}/index.md")));
-    let of_sessions = course.sessions.values().flat_map(|pages| [&pages.chapter, &pages.lecturer]);
-    let pages = input.audience.pages().iter().chain(of_sessions.flatten());
+    let of_sessions = course.sessions.values().flat_map(|pages| pages.for_students().chain(&pages.lecturer));
+    let pages = input.audience.pages().iter().chain(of_sessions);
     labs.chain(pages.map(|page| (page.path.clone(), place(page)))).collect()
 }
 
@@ -195,9 +213,9 @@ fn place(page: &Page) -> String {
         return "index.md".to_owned();
     }
     match page.path.strip_suffix("/README.md") {
-        Some(session) => format!("labs/{session}/index.md"),
-        None if page.path.ends_with("/lecturer.md") => format!("labs/{}", page.path),
-        None => page.path.clone(),
+        Some(folder) => format!("labs/{folder}/index.md"),
+        None if page.path.starts_with(&format!("{CHAPTERS}/")) => page.path.clone(),
+        None => format!("labs/{}", page.path),
     }
 }
 
@@ -251,6 +269,7 @@ fn lab_page(
         needs_student: lab.assigns_variants() || !lab.variants.is_empty(),
         requires_student: lab.assigns_variants(),
         course_key: String::new(),
+        is_guided: lab.guided,
         is_exam: false,
         is_withheld: false,
         is_solution_withheld: false,

@@ -7,7 +7,7 @@
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
 //! - `figure`: the player or the diagram of a run. `diagram` draws diagrams as SVG, and `timeline` lists the messages.
 //! - `schema`: reference tables for lab files, from their JSON schemas. `commands`: those for the commands, from clap.
-//! - `plain`: formats titles and hints.
+//! - `plain`: formats titles and hints. `emoji`: names such as `:bulb:`.
 //! - `glossary` links terms to their explanation, and `lab_numbers` links the numbers of labs to their pages.
 //! - `search`: the text of each section, for the search dialog.
 //! - `links`: copies the files that pages link to.
@@ -30,6 +30,7 @@ mod diagram;
 mod directive;
 mod disk;
 mod drills;
+mod emoji;
 mod error;
 mod exam;
 mod figure;
@@ -112,6 +113,20 @@ pub fn build(options: BuildOptions<'_>) -> Result<Site, BookError> {
         languages.iter().map(contents).collect(),
         options.engine.as_ref(),
     )
+}
+
+/// Expands the pages of a course as [`build`] does, but without runs, and writes nothing.
+pub fn check(audience: Audience<'_>, is_custom_course: bool, program: Program<'_>) -> Result<(), BookError> {
+    let runs = Runs::default();
+    let input = BookInput::new(audience, is_custom_course, &runs, program);
+    let languages = audience.languages();
+    for language in &languages {
+        let mistakes = chapters::mistakes(&from_lab::contents(&input, *language, *language, &languages));
+        if !mistakes.is_empty() {
+            return Err(BookError::Directives(mistakes));
+        }
+    }
+    Ok(())
 }
 
 /// Formats a run as a sequence diagram in Mermaid's syntax.

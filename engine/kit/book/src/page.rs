@@ -27,9 +27,19 @@ pub struct SessionPage {
     /// The chapter that precedes the labs. Templates get its path in the book.
     #[serde(serialize_with = "serialize_place")]
     pub chapter: Option<AuthorPage>,
+    /// The pages that the session lists.
+    pub pages: Vec<ListedPage>,
     /// The page for lecturers.
     #[serde(skip)]
     pub lecturer: Option<AuthorPage>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct ListedPage {
+    /// The folder of the lab that it follows.
+    pub after: Option<String>,
+    #[serde(flatten)]
+    pub page: AuthorPage,
 }
 
 /// A lab in one language, with the run of its reference solution if there is one.
@@ -56,6 +66,7 @@ pub struct LabPage {
     pub requires_student: bool,
     /// Identifies the course in every language: its id, else its English title.
     pub course_key: String,
+    pub is_guided: bool,
     /// These three mark what students do not get, in the lecturer's book.
     pub is_exam: bool,
     pub is_withheld: bool,
@@ -84,7 +95,7 @@ pub struct LinkedPage {
 }
 
 /// A page written by the author of a course.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize)]
 pub struct AuthorPage {
     /// Path relative to `course.yaml`.
     pub file: String,
@@ -94,7 +105,9 @@ pub struct AuthorPage {
     /// The language of the text, which is not the book's if the page has no translation.
     pub written_in: Language,
     /// Markdown text, before directives are expanded.
+    #[serde(skip)]
     pub text: String,
+    #[serde(skip)]
     pub linked_pages: Vec<LinkedPage>,
 }
 

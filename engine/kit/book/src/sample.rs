@@ -86,6 +86,7 @@ fn course(language: Language) -> CoursePage {
         title: "2. etcd".to_owned(),
         labs,
         chapter: Some(page("index", "What a quorum is")),
+        pages: Vec::new(),
         lecturer: Some(page("lecturer", "Teach the session")),
     };
     CoursePage { title, sessions: vec![session], drills: None, exam: None }
@@ -113,6 +114,7 @@ fn lab(language: Language) -> LabPage {
         needs_student: false,
         requires_student: false,
         course_key: "sample".to_owned(),
+        is_guided: false,
         is_exam: false,
         is_withheld: false,
         is_solution_withheld: false,

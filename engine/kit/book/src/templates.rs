@@ -22,6 +22,7 @@ const TEMPLATES: &[(&str, &str)] = &[
     ("lab", include_str!("../../../../book/templates/lab.hbs")),
     ("objectives", include_str!("../../../../book/templates/objectives.hbs")),
     ("picture", include_str!("../../../../book/templates/picture.hbs")),
+    ("playground", include_str!("../../../../book/templates/playground.hbs")),
     ("quiz", include_str!("../../../../book/templates/quiz.hbs")),
     ("results", include_str!("../../../../book/templates/results.hbs")),
     ("run", include_str!("../../../../book/templates/run.hbs")),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use labkit_notation::string_or_mapping;
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::de::Error;
@@ -9,6 +10,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Value, json};
 
 use crate::lab::ApiVersion;
+use crate::page::within;
+use crate::translations::without_language;
 
 /// Marks an entry as a name in the built-in course.
 pub const BUILT_IN_PREFIX: &str = "builtin:";
@@ -60,10 +63,37 @@ pub struct CourseSession {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(regex(pattern = "^builtin:"))]
     pub chapter: Option<String>,
-    /// The session's labs, in order.
-    #[serde(deserialize_with = "read_entries", serialize_with = "write_entries")]
-    #[schemars(length(min = 1))]
+    /// The session's labs, in order. A session with only a lecture has none.
+    #[serde(default, deserialize_with = "read_entries", serialize_with = "write_entries")]
     pub labs: Vec<LabEntry>,
+    /// Further pages to read, in order. They follow the session's README.md.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pages: Vec<PageEntry>,
+}
+
+/// A page of a session, as a mapping, or as a string with the value of `page`.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(remote = "Self", deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(rename = "PageEntry", extend("type" = ["string", "object"]))]
+pub struct PageEntry {
+    /// A Markdown file, relative to this file and without its language: week-1/thursday.md.
+    pub page: String,
+    /// The entry of `labs` that the page follows. By default, it comes before the labs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<String>,
+}
+
+string_or_mapping!(PageEntry);
+
+impl PageEntry {
+    fn parse(page: &str) -> Result<PageEntry, Text> {
+        Ok(PageEntry { page: page.to_owned(), after: None })
+    }
+
+    /// The path as links spell it.
+    pub fn path(&self) -> String {
+        without_language(&within("", &self.page).unwrap_or_default())
+    }
 }
 
 /// A lab of a session, as a mapping, or as a string with the value of `lab`.

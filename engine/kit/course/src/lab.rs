@@ -69,6 +69,14 @@ pub struct Lab {
     /// The node on which students work. The terminals of the lab's page log in to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub terminal: Option<String>,
+    /// The files and folders of the lab that students find in their own folder, such as `[memo.yaml, manifests]`. Each keeps
+    /// its path and its content. `files/*` hands out what is inside the folder `files`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<String>,
+    /// Whether students follow the commands of the page from top to bottom, as in a tutorial. The whole page then stays
+    /// open, and each task begins as soon as the one before it is done.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub guided: bool,
     /// Steps that run before the first task begins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub setup: Vec<Step>,

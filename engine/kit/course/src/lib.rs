@@ -35,17 +35,18 @@ mod webhook_answer;
 use labkit_test_translations as _;
 
 pub use availability::Availability;
-pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
+pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry, PageEntry};
 pub use earlier_run::{EARLIER_RUNS_MAX, EarlierRun, WorkItem, origin_of};
 pub use key_seed::KeySeed;
 pub use lab::{Lab, PictureView};
 pub use load::{
     BuiltInCourse, CHAPTERS, EditedCourse, Examples, Homework, LECTURER, LabFolder, LabLock, LabOutline,
-    LoadedCourse, Lock, MergedDefinition, Page, PolicyFile, UNTRUSTED_FILE, add_lab_to_course,
-    check_pointers, decode_source, drill_files, is_of_solutions, load_course, load_course_file,
-    load_drill_outline, load_drills, load_images, load_lab, load_lab_by_name, load_lab_names, load_lab_with,
-    load_languages, load_outline, load_pages, load_student_submission, manifest_files, merged_definition,
-    parse_answer, parse_lab, renamed_copy, step_lists, with_built_in,
+    LoadedCourse, Lock, MergedDefinition, Page, PolicyFile, STUDENT_BYTES_MAX, STUDENT_FILES_MAX,
+    StudentFile, UNTRUSTED_FILE, add_lab_to_course, check_pointers, decode_source, drill_files,
+    is_of_solutions, load_course, load_course_file, load_drill_outline, load_drills, load_images, load_lab,
+    load_lab_by_name, load_lab_names, load_lab_with, load_languages, load_outline, load_pages,
+    load_student_submission, manifest_files, merged_definition, parse_answer, parse_lab, renamed_copy,
+    step_lists, with_built_in,
 };
 pub use mode::Mode;
 pub use real_cluster::{PodSecurity, RealClusterSpec, SimulatedPart};

@@ -1,6 +1,6 @@
 //! Collects the files of a copy: the definitions and the pages that it is given, and the files that these hand out.
 //!
-//! A lab hands out its `start/`, its skeletons, and the files that its pages link to or name. Any other file stays behind,
+//! A lab hands out its `files`, its `start/`, its skeletons, and the files that its pages link to or name. Any other file stays behind,
 //! because it may be an old solution or a student's submission.
 
 use std::collections::BTreeMap;
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use labkit_course::page::{Page, Reader, within};
 use labkit_course::translations::{catalogues, without_language};
 use labkit_course::{
-    CHAPTERS, Course, Files, LECTURER, LabFolder, LabLock, MemoryFiles, drill_files, files_below,
+    CHAPTERS, Course, Files, LECTURER, LabFolder, LabLock, MemoryFiles, PageEntry, drill_files, files_below,
     is_of_solutions, join, merged_definition,
 };
 use labkit_notation::diagnostic::Diagnostic;
@@ -31,6 +31,8 @@ pub(crate) struct CourseCopy<'a> {
     source: &'a dyn Files,
     /// The ids of all sessions of the original, which name the folders of their pages.
     sessions: Vec<String>,
+    /// The pages that these sessions list.
+    listed_pages: Vec<String>,
     page_filter: PageFilter,
     labs: BTreeMap<String, CopiedLab>,
     /// The reader of the pages that belong to no lab.
@@ -68,6 +70,7 @@ impl<'a> CourseCopy<'a> {
         let sessions = course.iter().flat_map(|course| &course.sessions);
         CourseCopy {
             source,
+            listed_pages: sessions.clone().flat_map(|session| &session.pages).map(PageEntry::path).collect(),
             sessions: sessions.map(|session| session.id.clone()).collect(),
             page_filter,
             labs: BTreeMap::new(),
@@ -138,6 +141,8 @@ impl<'a> CourseCopy<'a> {
         };
         self.add_text(&join(&folder, "lab.yaml"), definition.text);
         self.needed.extend(definition.files);
+        self.needed
+            .extend(lab.files.values().map(|file| (join(&folder, &file.source), file.content.to_vec())));
         let for_book = self.page_filter.is_for_book.then(|| lab.with_mentions());
         for (language, readme) in &lab.readme {
             let with_gaps = for_book.as_ref().and_then(|lab| lab.readme_with_gaps(*language));
@@ -269,7 +274,9 @@ impl<'a> CourseCopy<'a> {
         let page = without_language(path);
         let (folder, name) = page.rsplit_once('/').unwrap_or(("", &page));
         let has_readme = folder.is_empty() || self.sessions.iter().any(|session| session == folder);
-        (has_readme && name == "README.md") || (folder == CHAPTERS && name.ends_with(".md"))
+        (has_readme && name == "README.md")
+            || (folder == CHAPTERS && name.ends_with(".md"))
+            || self.listed_pages.contains(&page)
     }
 }
 

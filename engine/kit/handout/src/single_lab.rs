@@ -6,7 +6,7 @@ use crate::copy::{CourseCopy, folder_of};
 use crate::definition::Handout;
 use crate::error::HandoutError;
 use crate::page::PageFilter;
-use crate::student_course::course_with;
+use crate::student_course::{Lectures, course_with};
 
 /// Returns a course that has only this lab, with its definition unchanged. For students, pass their copy of the course.
 pub fn course_of_lab(
@@ -15,7 +15,7 @@ pub fn course_of_lab(
     lab: &LabFolder,
 ) -> Result<MemoryFiles, HandoutError> {
     let mut copy = CourseCopy::new(source, Some(&course.course), PageFilter::default());
-    copy.add_course(&course_with(course, &[lab]))?;
+    copy.add_course(&course_with(course, &[lab], Lectures::LeftOut))?;
     copy.add_lab(lab, Handout::WithAnswers)?;
     Ok(copy.finish()?.files)
 }

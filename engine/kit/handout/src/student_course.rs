@@ -60,10 +60,9 @@ impl StudentCourse {
             copy.add_lab(lab, handout)?;
             labs.push(lab);
         }
-        let released = course_with(course, &labs);
-        let chapters =
-            released.sessions.iter().filter_map(|session| course.sessions.get(&session.id)?.chapter.as_ref());
-        for page in pages.iter().chain(chapters) {
+        let released = course_with(course, &labs, Lectures::Kept);
+        let of_sessions = released.sessions.iter().filter_map(|session| course.sessions.get(&session.id));
+        for page in pages.iter().chain(of_sessions.flat_map(|pages| pages.for_students())) {
             for (language, text) in &page.text {
                 let path = language.markdown_file(page.path.trim_end_matches(".md"));
                 copy.add_page(&path, text, Handout::Practice.reader());
@@ -118,7 +117,7 @@ impl StudentCourse {
         handout: Handout,
     ) -> Result<StudentCourse, HandoutError> {
         let mut copy = CourseCopy::new(source, Some(&course.course), PageFilter::default());
-        copy.add_course(&course_with(course, labs))?;
+        copy.add_course(&course_with(course, labs, Lectures::LeftOut))?;
         for lab in labs {
             copy.add_lab(lab, handout)?;
         }
@@ -169,14 +168,30 @@ impl StudentCourse {
     }
 }
 
+/// Whether a copy has the pages that sessions list, and the sessions without labs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Lectures {
+    Kept,
+    LeftOut,
+}
+
 /// Returns a course with only these labs, which keep their numbers. It has no dates.
-pub(crate) fn course_with(whole: &LoadedCourse, labs: &[&LabFolder]) -> Course {
+pub(crate) fn course_with(whole: &LoadedCourse, labs: &[&LabFolder], lectures: Lectures) -> Course {
     let mut kept = Vec::new();
     let mut sessions = Vec::new();
     for session in &whole.course.sessions {
         let is_kept = |entry: &&LabEntry| labs.iter().any(|lab| lab.dir == whole.labs[&entry.lab].dir);
         let entries: Vec<&LabEntry> = session.labs.iter().filter(is_kept).collect();
-        if !entries.is_empty() {
+        if !entries.is_empty() || (session.labs.is_empty() && lectures == Lectures::Kept) {
+            let mut pages = if lectures == Lectures::Kept { session.pages.clone() } else { Vec::new() };
+            // A page that follows a withheld lab keeps its place among the others.
+            for page in &mut pages {
+                let after = page.after.as_deref().map(LabEntry::new);
+                let end = after
+                    .and_then(|after| session.labs.iter().position(|entry| entry.name() == after.name()));
+                let before = end.and_then(|end| session.labs[..=end].iter().rfind(is_kept));
+                page.after = before.map(|entry| folder_of(&whole.labs[&entry.lab]));
+            }
             let labs =
                 entries.iter().map(|entry| LabEntry::new(&folder_of(&whole.labs[&entry.lab]))).collect();
             sessions.push(CourseSession {
@@ -184,6 +199,7 @@ pub(crate) fn course_with(whole: &LoadedCourse, labs: &[&LabFolder]) -> Course {
                 title: session.title.clone(),
                 chapter: None,
                 labs,
+                pages,
             });
             kept.extend(entries);
         }

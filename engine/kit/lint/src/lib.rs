@@ -4,7 +4,8 @@
 //! [`own_submission`] has the rules for saving it. [`example`] does the same with a student's submission.
 //!
 //! `lint_drills` tests the drills, or the part in a `drill_selection`. `lint_languages`, `page_commands` and `lint_numbers`
-//! test a course's translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
+//! test a course's translations and numbers, and `unused_files` finds what its book lacks.
+//! `pasted_share` judges how many points the open commands of the pages give away.
 //!
 //! `subject` is a task and its runs, and [`effect`] is what its solution achieves. Below them are `actions`, the kinds of
 //! steps; `seeds`, the seeds to grade on; `failures`, the summary of a failed run; and `runs`, which grades many at once.
@@ -36,6 +37,7 @@ mod runs;
 mod seeds;
 mod silent_checks;
 mod subject;
+mod unused_files;
 
 pub use actions::manifests;
 pub use drill_selection::DrillSelection;
@@ -50,3 +52,4 @@ pub use record::{Recorded, readable, record};
 pub use seeds::SEED;
 pub use silent_checks::SilentCheck;
 pub use subject::Finding;
+pub use unused_files::unused_files;

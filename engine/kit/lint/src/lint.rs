@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use labkit_course::page::Page;
 use labkit_course::{LabFolder, Submission, kubeadm};
 use labkit_replay::{Forks, GradeOptions, Keep, SharedStart};
 use labkit_reports::report::{Pasted, Report};
@@ -108,6 +109,7 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
         return LintResult { runs: options.seeds, problems: problems_of_solution(lab, options), ..result };
     }
     result.problems.extend(differing_commands(lab));
+    result.problems.extend(invalid_quizzes(lab));
     let stage = text!("submissions", context = "stage of lint");
     let OwnRuns { mut failed, solved, refused_answers } =
         options.stage(stage, |forks| grade_own(lab, forks, options.sandbox, &mut result));
@@ -120,8 +122,8 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
         ));
     }
     check_skeletons(lab, &mut result);
-    // Other solutions are only useful if the solution itself is correct.
-    if !result.problems.is_empty() {
+    // Other solutions are only useful if the solution itself is correct, and if students have to find one.
+    if !result.problems.is_empty() || lab.lab.guided {
         return result;
     }
     let observed = (options.mutants || options.probes).then(|| with_observed_solution(lab));
@@ -132,6 +134,20 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     result.silent_checks = silent_checks::find(lab, failed, &solved, &mut result.runs);
     equivalents::set_aside(lab, options, &mut result);
     result
+}
+
+/// Reports the quizzes that the book would refuse.
+fn invalid_quizzes(lab: &LabFolder) -> Vec<Text> {
+    let mut problems = Vec::new();
+    for language in lab.readme.keys() {
+        let page = lab.readme_with_gaps(*language).unwrap_or_default();
+        let file = language.markdown_file("README");
+        for (offset, message) in Page::parse(&page).all_quizzes().into_iter().filter_map(Result::err) {
+            let line = page[..offset].lines().count() + 1;
+            problems.push(text!("{file}:{line}: {message}"));
+        }
+    }
+    problems
 }
 
 impl LintOptions<'_> {

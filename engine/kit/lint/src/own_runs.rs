@@ -253,13 +253,13 @@ fn refused_answers(report: &Report) -> Vec<RefusedAnswer> {
 
 /// Reports the gaps of the simulation that the solution has met.
 ///
-/// A solution that meets a gap may not work on a real cluster. That is only a warning for an image or a repository,
-/// which the author knows better than labkit, and for a stand-in that the lab allows.
+/// A gap is a problem if the solution has met an error that a real cluster does not have, or a stand-in that the lab does not
+/// allow. The commands of a guided lab were written for a real cluster, so it only gets warnings.
 fn report_gaps(lab: &LabFolder, gaps: &[GapReport], result: &mut LintResult) {
-    for GapReport { text: gap, is_offline, is_stand_in, .. } in gaps {
-        let is_declared = *is_stand_in && lab.lab.allows_stand_ins();
-        let is_problem = !is_offline && !is_declared;
-        let findings = if is_problem { &mut result.problems } else { &mut result.warnings };
+    for GapReport { text: gap, hides_failure, is_stand_in, .. } in gaps {
+        let is_problem = if *is_stand_in { !lab.lab.allows_stand_ins() } else { !hides_failure };
+        let findings =
+            if is_problem && !lab.lab.guided { &mut result.problems } else { &mut result.warnings };
         findings.push(text!("solution: labkit differs from a real system here: {gap}"));
     }
 }

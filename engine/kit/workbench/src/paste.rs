@@ -11,9 +11,10 @@ use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::node::SessionOptions;
 use labkit_cluster::{Gap, Gaps};
 use labkit_course::page::{Block, Directive, Kind, Page, Reader, answer_command, by_task};
-use labkit_course::{LabFolder, Submission};
+use labkit_course::{Lab, LabFolder, Submission};
 use labkit_live::session::TaskPace;
 use labkit_live::{BestScore, Host, LiveLab, LiveOptions, Machine};
+use labkit_notation::shell_words::shell_quoted;
 use labkit_replay::GradeOptions;
 use labkit_reports::report::{Pasted, Report};
 use labkit_screen::Failure;
@@ -24,7 +25,7 @@ use labkit_work::Changes;
 use crate::workstation;
 
 /// The pause after each block.
-pub(crate) const READING_TIME: Duration = Duration::from_secs(3);
+pub const READING_TIME: Duration = Duration::from_secs(3);
 /// The student waits this long for a block, such as a watch, and then continues in another terminal.
 pub(crate) const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 /// The same for a block that advances the lab's clock.
@@ -43,7 +44,7 @@ pub struct PasteResult {
 pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>> {
     Box::pin(async move {
         let page = lab.readme_in(Language::En)?;
-        let live = start(&world, lab, TaskPace::Auto).await?;
+        let live = start(&world, lab, TaskPace::Auto, Language::En).await?;
         let session = live.session();
         let gaps = Gaps::silent();
         let page = session.fill_in_variants(page);
@@ -68,8 +69,13 @@ pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>
 }
 
 /// Starts a lab that saves nothing. Returns `None` if the lab's cluster does not boot.
-pub(crate) async fn start(world: &World, lab: &LabFolder, pace: TaskPace) -> Option<Arc<LiveLab>> {
-    let mut options = LiveOptions::new(lab.clone(), None, Language::En);
+pub(crate) async fn start(
+    world: &World,
+    lab: &LabFolder,
+    pace: TaskPace,
+    language: Language,
+) -> Option<Arc<LiveLab>> {
+    let mut options = LiveOptions::new(lab.clone(), None, language);
     options.pace = pace;
     let cluster = options.boot_cluster(world, None).await.ok()?;
     let (session, _) = options.start_session(cluster, None).await;
@@ -77,12 +83,9 @@ pub(crate) async fn start(world: &World, lab: &LabFolder, pace: TaskPace) -> Opt
 }
 
 /// Runs a script on the workstation, and discards its output.
-pub(crate) async fn run(live: &Arc<LiveLab>, script: String, gaps: &Arc<Gaps>) {
-    let time_max = if script.contains("labkit clock") { FAST_FORWARD_TIMEOUT } else { COMMAND_TIMEOUT };
-    let command = match &live.session().lab().terminal {
-        Some(node) => ["labkit", "node", node, "--", &script].map(str::to_owned).to_vec(),
-        None => vec![script],
-    };
+async fn run(live: &Arc<LiveLab>, script: String, gaps: &Arc<Gaps>) {
+    let time_max = patience(&script);
+    let command = vec![on_terminal_of(live.session().lab(), &script)];
     let options = SessionOptions { gaps: Some(gaps.clone()), ..SessionOptions::on_machine(command, false) };
     let Session { input, mut output } = workstation::open(live, Language::En, None).open_session(options);
     let ended = labkit_sim::spawn(async move {
@@ -94,17 +97,37 @@ pub(crate) async fn run(live: &Arc<LiveLab>, script: String, gaps: &Arc<Gaps>) {
     let _ = tokio::time::timeout(time_max, ended).await;
 }
 
+pub(crate) fn patience(script: &str) -> Duration {
+    if script.contains("labkit clock") { FAST_FORWARD_TIMEOUT } else { COMMAND_TIMEOUT }
+}
+
+/// Returns the command of the workstation that runs a script where the lab's students work.
+pub(crate) fn on_terminal_of(lab: &Lab, script: &str) -> String {
+    match &lab.terminal {
+        Some(node) => format!("labkit node {node} -- {}", shell_quoted(script)),
+        None => script.to_owned(),
+    }
+}
+
 /// Returns the commands of a code block that the book lets a reader click, or the command for a question.
 pub(crate) fn script(block: &Block<'_>) -> Option<String> {
     if let Some(Directive::Question(id)) = block.directive() {
         return Some(answer_command(id));
     }
     let Kind::Code { language, code } = &block.kind else { return None };
-    let commands: Vec<&str> = match language.as_deref().unwrap_or_default() {
-        "" | "sh" | "bash" | "shell" => code.lines().collect(),
-        "console" => code.lines().filter_map(|line| line.strip_prefix("$ ")).collect(),
+    match language.as_deref().unwrap_or_default() {
+        "" | "sh" | "bash" | "shell" if !code.trim_start().starts_with("$ ") => {
+            return Some(code.trim_end().to_owned());
+        }
+        "" | "sh" | "bash" | "shell" | "console" => {}
         _ => return None,
-    };
+    }
+    // The lines without a prompt are output, unless a backslash continues the command.
+    let mut commands: Vec<&str> = Vec::new();
+    for line in code.lines() {
+        let is_continued = commands.last().is_some_and(|last| last.ends_with('\\'));
+        commands.extend(if is_continued { Some(line) } else { line.strip_prefix("$ ") });
+    }
     Some(commands.join("\n"))
 }
 

@@ -84,6 +84,18 @@ impl OutputFolder {
         Ok(conflicts.map(|(_, conflict)| conflict.path().to_owned()).collect())
     }
 
+    /// Like [`OutputFolder::write_around_conflicts`], for a folder that belongs to a person. A file of theirs stays theirs
+    /// even if it has the new content, so that labkit does not remove it later.
+    pub fn lend(&self, files: &Files) -> Result<BTreeSet<PathBuf>, FolderError> {
+        let written = self.update(&Files::new())?.written;
+        let mut lent = files.clone();
+        lent.retain(|name, content| {
+            written.has_content(name, content)
+                || !fs::read(self.path.join(name)).is_ok_and(|own| own == *content)
+        });
+        self.write_around_conflicts(&lent)
+    }
+
     /// Identifies the files that labkit has written. Returns `None` if one of them is missing or has changed since.
     pub fn digest(&self) -> Option<String> {
         let stored = fs::read(self.path.join(self.list_name.as_ref()?)).ok()?;

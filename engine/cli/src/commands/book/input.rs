@@ -6,7 +6,7 @@ use labkit_book::{Audience, BookError, BuildOptions, Runs, Site, WholeCourse};
 use labkit_course::drills::Drills;
 use labkit_course::{Examples, LabFolder, Page, load_drills};
 use labkit_handout::{Solutions, StudentCourse};
-use labkit_lint::lint_languages;
+use labkit_lint::{lint_languages, unused_files};
 use labkit_local::course_files::{OpenCourse, open_course, require_submissions};
 use labkit_screen::{Failure, Screen};
 use labkit_text::{Language, Text};
@@ -22,18 +22,26 @@ pub(super) struct BookInput<'a> {
     /// `None` for a course with a `book/` of its own.
     pages: Option<Vec<Page>>,
     drills: Option<Drills>,
-    /// They have been printed.
     pub warnings: Vec<Text>,
 }
 
 impl<'s> BookInput<'s> {
+    /// Also prints the warnings.
     pub fn load(screen: &Screen, source: &'s BookSource) -> Result<BookInput<'s>, Failure> {
+        let input = BookInput::load_quietly(source)?;
+        input.warnings.iter().for_each(|warning| screen.warn(warning.clone()));
+        Ok(input)
+    }
+
+    pub fn load_quietly(source: &'s BookSource) -> Result<BookInput<'s>, Failure> {
         let course = open_course(&source.course, Examples::Skip)?;
         let root = source.root()?;
         let pages = source.pages()?;
         let mut warnings = Vec::from_iter(root.warning.clone());
         warnings.extend(lint_languages(source.course.files.as_ref(), &course.loaded));
-        warnings.iter().for_each(|warning| screen.warn(warning.clone()));
+        if let Some(pages) = &pages {
+            warnings.extend(unused_files(source.course.files.as_ref(), &course.loaded, pages));
+        }
         let drills = source.course.load(load_drills)?;
         Ok(BookInput { source, course, root, pages, drills, warnings })
     }

@@ -2,6 +2,7 @@
 
 mod access;
 mod build;
+mod check;
 mod earlier;
 mod edits;
 mod engine;
@@ -15,6 +16,8 @@ mod serve;
 mod socket;
 mod source;
 mod unchanged;
+
+pub use check::check;
 
 use std::io::{self, Read};
 use std::path::PathBuf;

@@ -199,9 +199,11 @@ fn book_inputs(source: &dyn Files, course: &OpenCourse) -> Vec<(String, Vec<u8>)
             || source.read(name).is_ok_and(|bytes| is_for_the_book(name, &bytes))
     });
     let sessions = course.loaded.course.sessions.iter().map(|session| session.id.clone());
+    let listed = course.loaded.sessions.values().flat_map(|pages| &pages.listed);
+    let of_listed = listed.filter_map(|page| Some(page.path.rsplit_once('/')?.0.to_owned()));
     let mut files = Vec::new();
     // Each path is either a folder or a file.
-    for path in labs.chain(pages).chain(sessions) {
+    for path in labs.chain(pages).chain(sessions).chain(of_listed) {
         files.extend(files_below(source, &path).0);
         if let Ok(bytes) = source.read(&path) {
             files.push((path, bytes));

@@ -77,7 +77,13 @@ impl LintArguments {
     }
 }
 
-pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
+/// `check_book` fails if the book of a course would not build.
+pub fn run(
+    screen: &Screen,
+    global: &Global,
+    arguments: &LintArguments,
+    check_book: fn(&Screen, &Global) -> Result<(), Failure>,
+) -> Outcome {
     if !arguments.cluster.is_empty() {
         return compare_with_clusters(screen, global, arguments);
     }
@@ -104,6 +110,11 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
         print_results(screen, &results, listing);
     }
     check_course_lock(screen, global, arguments)?;
+    if has_passed {
+        for course in selection::courses(global, arguments) {
+            check_book(screen, &course)?;
+        }
+    }
     Ok(if has_passed { Exit::Passed } else { Exit::Failed })
 }
 
@@ -204,6 +215,7 @@ fn lint_lab(
     let options = LintOptions { seeds, mutants, probes, forks, progress, sandbox };
     let mut result = lint_with(lab, options);
     if !lab.is_referred()
+        && !lab.lab.guided
         && let Some(pasted) = labkit_sim::run(Pace::Virtual, 1, |world| paste(world, lab))
     {
         result.pasted = Some(pasted.points);
@@ -211,6 +223,8 @@ fn lint_lab(
             let warning = text!("a command on the page prints this, and the page does not quote it: {gap}");
             result.warnings.push(warning);
         }
+    }
+    if !lab.is_referred() {
         result.warnings.extend(labkit_sim::run(Pace::Virtual, 1, |world| follow_text(world, lab)));
     }
     if replayer.is_none() {

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::drills::{self, Catalogue};
 use labkit_course::{Examples, LabFolder, load_pages};
-use labkit_lint::{DrillSelection, lint_languages, lint_numbers, misnamed_pages};
+use labkit_lint::{DrillSelection, lint_languages, lint_numbers, misnamed_pages, unused_files};
 use labkit_local::course_files::{CourseSource, SelectedLab, as_path, course_files, open_course};
 use labkit_screen::{Failure, Screen};
 
@@ -36,6 +36,15 @@ pub fn labs(
         }
     }
     if problems.is_empty() { Ok(labs) } else { Err(Failure::diagnostics(problems)) }
+}
+
+/// Returns the options that select each course which is tested as a whole.
+pub fn courses(global: &Global, arguments: &LintArguments) -> Vec<Global> {
+    if arguments.labs.is_empty() {
+        return vec![global.clone()];
+    }
+    let folders = arguments.labs.iter().filter(|path| is_course(path));
+    folders.map(|path| Global { course: Some(path.clone()), ..global.clone() }).collect()
 }
 
 /// Loads a lab by its name, number or path, and warns about translations that are not read.
@@ -112,8 +121,11 @@ fn of_course(screen: &Screen, global: &Global) -> Result<Vec<SelectedLab>, Failu
     let source = CourseSource::find(global.course.as_deref())?;
     let course = open_course(&source, Examples::Load)?;
     if source.folder.is_some() {
-        source.load(load_pages)?;
-        for warning in lint_languages(source.files.as_ref(), &course.loaded) {
+        let pages = source.load(load_pages)?;
+        let files = source.files.as_ref();
+        for warning in
+            [lint_languages(files, &course.loaded), unused_files(files, &course.loaded, &pages)].concat()
+        {
             screen.warn(warning);
         }
     }

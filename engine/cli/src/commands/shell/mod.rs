@@ -69,6 +69,9 @@ impl ShellArguments {
 
 pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outcome {
     let (place, started) = find_or_start(screen, global, arguments)?;
+    if let Some(started) = &started {
+        started.hand_out_files(screen);
+    }
     let status = ask(screen, &place, requests::Status {})?;
     let environment = Environment::new(screen, global, &place, &status.host.env)?;
     let shell = UserShell::find();

@@ -60,6 +60,11 @@ impl Started {
         messages
     }
 
+    /// Puts the files that the lab hands out into the current folder.
+    pub fn hand_out_files(&self, screen: &Screen) {
+        super::student_files::hand_out(screen, &self.lab);
+    }
+
     /// Prints the introduction and the current task.
     pub fn print(&self, screen: &Screen) {
         let Started { lab, ready, messages, resumed, pace, student_advice } = self;
@@ -91,7 +96,7 @@ impl Started {
             screen.print_prose(screen.paint(Style::Yellow, advice));
         }
         screen.print("");
-        if *pace == Pace::Auto && ready.exam.is_none() && lab.lab.tasks.len() > 1 {
+        if *pace == Pace::Auto && !lab.lab.guided && ready.exam.is_none() && lab.lab.tasks.len() > 1 {
             screen.print_prose(text!(
                 "Each task begins as soon as the one before it is done. With --pace student, you open it yourself."
             ));

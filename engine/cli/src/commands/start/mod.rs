@@ -5,6 +5,7 @@ mod in_place;
 mod pace;
 mod plan;
 mod student;
+mod student_files;
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -94,6 +95,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         }
         return Err(running_already(&place));
     }
+    student_files::hand_out(screen, &found.folder);
     if let Some(context) = &arguments.cluster {
         return in_place::start(screen, global, arguments, &found, context);
     }

@@ -40,19 +40,29 @@ pub fn is_command(name: &str) -> bool {
 /// scroll out of view.
 pub(super) fn template(screen: &Screen, root: &Command, footer: &Text) -> String {
     let essential = described(screen, root, &text!("Work through a lab"), &ESSENTIAL);
+    let for_lecturers = for_lecturers(screen, root);
     let mut paragraphs = Vec::new();
     if screen.is_terminal {
         let more = text!("For one command: labkit help COMMAND. For all, with options: labkit help | cat");
-        paragraphs.extend([essential, named_groups(screen, root), screen.wrap("", more)]);
+        paragraphs.extend([essential, for_lecturers, named_groups(screen, root), screen.wrap("", more)]);
     } else {
         let usage = format!("{{about-with-newline}}\n{} {{usage}}", screen.localize(text!("Usage:")));
-        paragraphs.extend([vec![usage], essential]);
+        paragraphs.extend([vec![usage], essential, for_lecturers]);
         paragraphs.extend(GROUPS.iter().map(|(heading, names)| described(screen, root, &heading(), names)));
         paragraphs.push(vec![screen.localize(text!("Options:")), "{options}".to_owned()]);
         paragraphs.push(screen.wrap("", footer));
     }
     paragraphs.retain(|lines| !lines.is_empty());
     paragraphs.join(&String::new()).join("\n") + "\n"
+}
+
+/// Shows the first command of a lecturer. The workstation does not have it.
+fn for_lecturers(screen: &Screen, root: &Command) -> Vec<String> {
+    if root.find_subcommand("new").is_none() {
+        return Vec::new();
+    }
+    let heading = screen.localize(text!("Turn your Markdown lessons into a course:"));
+    vec![screen.paint(Style::Bold, heading), "  labkit new course NAME --from DIR".to_owned()]
 }
 
 /// Lists commands with their summaries. The workstation lacks some commands, and some whole groups.

@@ -17,7 +17,7 @@ pub struct EditedCourse {
 }
 
 /// Adds a lab to the text of `course.yaml`. It goes into the last session with a lab in the same parent
-/// folder, else into the last one of the course. Returns `None` if the file is not a valid course, or has a lab of this
+/// folder, else into the last one with labs. Returns `None` if the file is not a valid course, or has a lab of this
 /// name.
 pub fn add_lab_to_course(text: &str, new: &LabEntry) -> Option<EditedCourse> {
     let (mark, text) = text.strip_prefix('\u{feff}').map_or(("", text), |text| ("\u{feff}", text));
@@ -30,7 +30,7 @@ pub fn add_lab_to_course(text: &str, new: &LabEntry) -> Option<EditedCourse> {
     }
     let is_beside = |entry: &LabEntry| entry.built_in().is_none() && parent_and_name(&entry.lab).0 == parent;
     let beside = sessions.iter().rposition(|session| session.labs.iter().any(is_beside));
-    let index = beside.or(sessions.len().checked_sub(1))?;
+    let index = beside.or(sessions.iter().rposition(|session| !session.labs.is_empty()))?;
     let last = sessions[index].labs.len().checked_sub(1)?;
     let last = document.locate(&format!("/sessions/{index}/labs/{last}"), Part::Value);
     expected["sessions"][index]["labs"].as_array_mut()?.push(json!(new));

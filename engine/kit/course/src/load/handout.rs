@@ -27,6 +27,7 @@ const LAB_FIELDS: &[&str] = &[
     "allowUndo",
     "picture",
     "terminal",
+    "files",
     "setup",
     "tasks",
 ];

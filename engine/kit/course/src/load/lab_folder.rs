@@ -15,6 +15,7 @@ use super::earlier;
 use super::edits::{items, remove};
 use super::filling::with_variants;
 use super::instructions;
+use super::student_files::StudentFile;
 use super::version::{remove_presentation, version_of};
 use crate::course::BUILT_IN_FOLDER;
 use crate::lab::{Lab, Metadata};
@@ -39,6 +40,8 @@ pub struct LabFolder {
     pub skeletons: BTreeMap<String, String>,
     /// The skeletons for the commands of programs, by the names of their files.
     pub command_files: BTreeMap<String, String>,
+    /// The files of [`Lab::files`], by their paths in the student's folder.
+    pub files: BTreeMap<String, StudentFile>,
     /// Empty if the lab has no `start/`.
     pub start: Submission,
     /// Empty in the copy for students.
@@ -79,6 +82,8 @@ impl LabFolder {
             allow_undo: false,
             picture: None,
             terminal: None,
+            files: Vec::new(),
+            guided: false,
             setup: Vec::new(),
             tasks: Vec::new(),
             exam: None,
@@ -93,6 +98,7 @@ impl LabFolder {
             removed_lines: BTreeMap::new(),
             skeletons: BTreeMap::new(),
             command_files: BTreeMap::new(),
+            files: BTreeMap::new(),
             start: Submission::new(name),
             solution: Submission::new(name),
             is_students_copy: false,

@@ -28,6 +28,7 @@ mod readme;
 mod references;
 mod scalars;
 mod scripts;
+mod student_files;
 mod submissions;
 mod task_references;
 mod version;
@@ -63,6 +64,7 @@ pub use policy::PolicyFile;
 pub use programs::decode_source;
 pub(crate) use reader::read_fields;
 pub use scalars::{check_pointers, parse_answer, parse_lab, step_lists};
+pub use student_files::{STUDENT_BYTES_MAX, STUDENT_FILES_MAX, StudentFile};
 pub use submissions::{Examples, UNTRUSTED_FILE, is_of_solutions, load_student_submission};
 
 /// A course with all its labs.
@@ -75,18 +77,33 @@ pub struct LoadedCourse {
     pub sessions: BTreeMap<String, SessionPages>,
 }
 
-/// Pages in the folder that has the id of a session as its name.
+/// The pages of a session. The first two are in the folder that has its id as its name.
 #[derive(Debug, Clone, Default)]
 pub struct SessionPages {
     /// `README.md`: the chapter that precedes the labs of the session.
     pub chapter: Option<Page>,
     /// `lecturer.md`: a plan for lecturers.
     pub lecturer: Option<Page>,
+    /// Those that the session lists, in order.
+    pub listed: Vec<Page>,
+}
+
+impl SessionPages {
+    /// The pages that students get.
+    pub fn for_students(&self) -> impl Iterator<Item = &Page> {
+        self.chapter.iter().chain(&self.listed)
+    }
 }
 
 impl LoadedCourse {
-    /// Languages of the labs. Some labs may lack one of them. Built-in labs count only if there are no others.
+    /// Languages of the labs. Some labs may lack one of them. Built-in labs count only if there are no others. A course
+    /// without labs has the languages of its sessions' pages.
     pub fn languages(&self) -> Vec<Language> {
+        if self.labs.is_empty() {
+            let pages = self.sessions.values().flat_map(SessionPages::for_students);
+            let languages: BTreeSet<Language> = pages.flat_map(|page| page.text.keys().copied()).collect();
+            return if languages.is_empty() { vec![Language::En] } else { languages.into_iter().collect() };
+        }
         languages_of_labs(self.labs.values(), LabFolder::is_referred, |lab| {
             lab.readme.keys().copied().collect()
         })
@@ -127,11 +144,17 @@ pub fn load_course(files: &dyn Files, examples: Examples) -> Result<LoadedCourse
     let labs: BTreeMap<_, _> =
         labs.into_iter().map(|lab| (lab.dir.to_string_lossy().into_owned(), lab)).collect();
     let mut sessions = BTreeMap::new();
-    // If the folder of a session is a lab, its README.md belongs to the lab.
-    for id in course.sessions.iter().map(|session| &session.id).filter(|id| !labs.contains_key(*id)) {
-        let mut page = |name: &str| pages::load_page(files, id, name, &mut problems);
-        let pages = SessionPages { chapter: page(pages::CHAPTER), lecturer: page(pages::LECTURER) };
-        sessions.insert(id.clone(), pages);
+    for session in &course.sessions {
+        let mut of_session = SessionPages::default();
+        // If the folder of a session is a lab, its README.md belongs to the lab.
+        if !labs.contains_key(&session.id) {
+            of_session.chapter = pages::load_page(files, &session.id, pages::CHAPTER, &mut problems);
+            of_session.lecturer = pages::load_page(files, &session.id, pages::LECTURER, &mut problems);
+        }
+        for entry in &session.pages {
+            of_session.listed.extend(pages::load_listed(files, &entry.path(), &mut problems));
+        }
+        sessions.insert(session.id.clone(), of_session);
     }
     if problems.is_empty() { Ok(LoadedCourse { course, labs, sessions }) } else { Err(problems) }
 }
@@ -146,6 +169,12 @@ fn load_labs_with<L>(
     problems.extend(references::check_course(&loaded));
     let mut labs = Vec::new();
     for (session_index, session) in loaded.typed.sessions.iter().enumerate() {
+        for (index, entry) in session.pages.iter().enumerate() {
+            if let Some(message) = pages::entry_mistake(files, &loaded.typed, entry) {
+                let pointer = format!("/sessions/{session_index}/pages/{index}/page");
+                problems.push(loaded.document.problem(&pointer, Part::Value, message));
+            }
+        }
         for (index, entry) in session.labs.iter().enumerate() {
             if let Some((message, help)) = missing_lab(files, &entry.lab) {
                 let pointer = format!("/sessions/{session_index}/labs/{index}/lab");
@@ -167,7 +196,12 @@ fn missing_lab(files: &dyn Files, path: &str) -> Option<(Text, Text)> {
     if drills::is_drill(files, path) {
         return None;
     }
-    Some((text!("there is no lab in {path}: {error}"), text!("a lab is a folder that contains lab.yaml")))
+    let help = if path.ends_with(".md") {
+        text!("list a page beside `labs`, as in `pages: [{path}]`")
+    } else {
+        text!("a lab is a folder that contains lab.yaml")
+    };
+    Some((text!("there is no lab in {path}: {error}"), help))
 }
 
 /// Reads `course.yaml`, without its labs.
@@ -238,6 +272,7 @@ pub fn load_lab_with(
     problems.extend(part_problems);
     let skeletons = programs::skeletons(files, folder, &loaded, &mut problems);
     let command_files = programs::command_files(files, folder, &loaded, &mut problems);
+    let student_files = student_files::load(files, folder, &loaded, &mut problems);
     let first_sample = variants::samples(&loaded.typed.variants).remove(0);
     let lab: Lab = earlier::deserialize(with_variants(&document, &first_sample))
         .expect("the lab was valid before its files were embedded");
@@ -257,6 +292,7 @@ pub fn load_lab_with(
         removed_lines: readme.removed_lines,
         skeletons,
         command_files,
+        files: student_files,
         start,
         solution,
         is_students_copy,

@@ -4,11 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_text::Language;
+use labkit_text::{Language, Text, text};
 
 use super::readme::load_translations;
-use crate::source::{Files, join};
-use crate::translations::split;
+use crate::course::{Course, PageEntry};
+use crate::source::{Files, is_absent, join};
+use crate::translations::{languages_of, split};
 
 /// Folder with the course's chapters.
 pub const CHAPTERS: &str = "chapters";
@@ -53,6 +54,38 @@ pub(super) fn load_page(
 ) -> Option<Page> {
     let text = load_translations(files, folder, name, |_, page| (page.text.to_owned(), Vec::new()), problems);
     (!text.is_empty()).then(|| Page { path: join(folder, &format!("{name}.md")), text })
+}
+
+/// Loads a page that a session lists.
+pub(super) fn load_listed(files: &dyn Files, path: &str, problems: &mut Vec<Diagnostic>) -> Option<Page> {
+    let (folder, name) = folder_and_name(path)?;
+    load_page(files, folder, name, problems)
+}
+
+/// Says why a session cannot list a page.
+pub(super) fn entry_mistake(files: &dyn Files, course: &Course, entry: &PageEntry) -> Option<Text> {
+    let path = entry.path();
+    let page = &entry.page;
+    let Some((folder, name)) =
+        folder_and_name(&path).filter(|(folder, name)| !languages_of(files, folder, name).is_empty())
+    else {
+        return Some(text!("there is no page {page}; write its path from the folder of course.yaml"));
+    };
+    let mut parents = path.match_indices('/').map(|(end, _)| &path[..end]);
+    if name == LECTURER || parents.any(|parent| !is_absent(files, &join(parent, "lab.yaml"))) {
+        return Some(text!("{page} belongs to a lab or is for lecturers, so a session cannot list it"));
+    }
+    let is_chapter =
+        name == CHAPTER && (folder.is_empty() || course.sessions.iter().any(|session| session.id == folder));
+    let listed = course.sessions.iter().flat_map(|session| &session.pages);
+    let is_repeated = listed.filter(|other| other.path() == path).count() > 1;
+    (is_chapter || is_repeated || folder == CHAPTERS).then(|| text!("{page} is in the book already"))
+}
+
+/// Splits `week-1/thursday.md` into `week-1` and `thursday`.
+fn folder_and_name(path: &str) -> Option<(&str, &str)> {
+    let stem = path.strip_suffix(".md")?;
+    Some(stem.rsplit_once('/').unwrap_or(("", stem)))
 }
 
 /// Folder and base name of each page.

@@ -11,7 +11,7 @@ use labkit_reports::picture::{Figure, Selection};
 use labkit_text::{Language, Text, text};
 
 use crate::lab::Lab;
-use crate::page::{Block, Directive, Kind, Link, Page, within, without_mentions};
+use crate::page::{Block, Directive, Kind, Link, Page, within, without_front_matter, without_mentions};
 use crate::source::{Files, join};
 use crate::translations::languages_of;
 
@@ -60,6 +60,7 @@ pub(super) fn load_translations<T>(
             Err(error) => problems.push(Diagnostic::unreadable(&path, &error)),
             Ok(Err(problem)) => problems.push(problem),
             Ok(Ok(text)) => {
+                let text = without_front_matter(text);
                 let page = Page::parse(&text);
                 let (result, page_problems) = read(&path, &page);
                 problems.extend(page_problems);
@@ -136,6 +137,7 @@ fn check_block(
         | Directive::Drills
         | Directive::Exam
         | Directive::Labs
+        | Directive::Playground
         | Directive::Kubectl(_)
         | Directive::Schema(_) => Err(text!("this directive cannot be used in a lab's README")),
         _ => Ok(()),

@@ -20,7 +20,7 @@ use super::names::known_names;
 use super::reader::LoadedFile;
 use super::task_references::validate_task;
 use crate::availability::{release_time, solutions_time};
-use crate::course::Course;
+use crate::course::{Course, LabEntry};
 use crate::drills::Cause;
 use crate::kubeadm;
 use crate::lab::{Lab, SubmissionRules};
@@ -51,6 +51,15 @@ pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
     for (session_index, session) in loaded.typed.sessions.iter().enumerate() {
         if !seen.insert(&session.id) {
             report(format!("/sessions/{session_index}/id"), text!("duplicate `{name}`", name = session.id));
+        }
+        for (index, entry) in session.pages.iter().enumerate() {
+            if let Some(after) = &entry.after
+                && session.labs.iter().all(|lab| lab.name() != LabEntry::new(after).name())
+            {
+                let help = suggestion(after, session.labs.iter().map(|lab| lab.lab.as_str()));
+                let at = format!("/sessions/{session_index}/pages/{index}/after");
+                report(at, text!("this session has no lab `{after}`; {help}"));
+            }
         }
         for (index, entry) in session.labs.iter().enumerate() {
             let at = |field: &str| format!("/sessions/{session_index}/labs/{index}/{field}");

@@ -7,7 +7,7 @@ use super::scalars;
 
 /// Removes the fields of `lab.yaml` that only decide what labkit shows, so that saved work outlasts a change of them.
 pub(super) fn remove_presentation(lab: &mut Value) {
-    remove(Some(lab), &["picture"]);
+    remove(Some(lab), &["picture", "files", "guided"]);
     for task in items(lab, "tasks") {
         remove(Some(task), &["deletes", "showsSetup", "needs", "endsWith"]);
     }

@@ -42,6 +42,8 @@ pub enum Directive<'a> {
     Drills,
     Exam,
     Labs,
+    /// Lets a reader run the commands of a page that belongs to no lab.
+    Playground,
     Kubectl(&'a str),
     Schema(&'a str),
 }
@@ -109,8 +111,8 @@ impl<'a> Directive<'a> {
         "only",
     ];
     /// The names that only the other pages of a book can use.
-    pub const IN_CHAPTERS: [&'static str; 8] =
-        ["begin", "commands", "course", "drills", "exam", "kubectl", "labs", "schema"];
+    pub const IN_CHAPTERS: [&'static str; 9] =
+        ["begin", "commands", "course", "drills", "exam", "kubectl", "labs", "playground", "schema"];
 
     pub(super) fn shown_to(self, reader: Reader) -> Shown {
         use Reader::{Book, Exam, Student, Terminal};
@@ -137,6 +139,7 @@ impl<'a> Directive<'a> {
                 | Self::Drills
                 | Self::Exam
                 | Self::Labs
+                | Self::Playground
                 | Self::Kubectl(_)
                 | Self::Schema(_),
                 _,
@@ -192,6 +195,7 @@ impl<'a> Directive<'a> {
             ("labs", "") => Self::Labs,
             ("notes", "") => Self::Notes,
             ("objectives", "") => Self::Objectives,
+            ("playground", "") => Self::Playground,
             ("quiz", "") => Self::Quiz,
             ("results", "") => Self::Results,
             ("runbook", "") => Self::Runbook,

@@ -3,7 +3,7 @@
 //!
 //! - `parse`: finds the blocks, and the part of the page that each directive applies to.
 //! - `directive`: the directives, such as `{{task ID}}`, and who sees each.
-//! - `comments`: the author's comments, which no renderer shows.
+//! - `comments`: the author's comments, which no renderer shows. `front_matter`: the YAML before the text.
 //! - `links`: the links and images. `inline`: a line without its markup.
 //! - `lab_text`: the hints and other texts that a page defines for its lab.
 //! - `quiz`: the parts of a quiz. `mentions`: `{{lab 2.4}}` and `{{session 2}}` within a text.
@@ -12,6 +12,7 @@
 
 mod comments;
 mod directive;
+mod front_matter;
 mod inline;
 mod lab_text;
 mod links;
@@ -29,11 +30,14 @@ use labkit_text::Text;
 use directive::Shown;
 
 pub use directive::{Directive, Host, Reader, answer_command};
+pub use front_matter::split_front_matter;
+pub(crate) use front_matter::without_front_matter;
 pub use inline::without_markup;
 pub use lab_text::LabText;
 pub use links::{Link, within};
 pub use mentions::{Mention, mentions, without_mentions};
 pub(crate) use mentions::{Renamed, is_number, renumber};
+pub use parse::OPTIONS as MARKDOWN_OPTIONS;
 pub use quiz::{PlacedQuiz, Quiz, QuizId, QuizOption};
 
 #[derive(Debug)]

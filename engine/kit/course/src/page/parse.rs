@@ -14,7 +14,7 @@ use regex::Regex;
 use super::{Block, Directive, Kind, Page, comments, links};
 
 /// The extensions that mdBook enables.
-const OPTIONS: Options = Options::ENABLE_TABLES
+pub const OPTIONS: Options = Options::ENABLE_TABLES
     .union(Options::ENABLE_FOOTNOTES)
     .union(Options::ENABLE_STRIKETHROUGH)
     .union(Options::ENABLE_TASKLISTS)

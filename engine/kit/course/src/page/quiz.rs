@@ -51,6 +51,11 @@ pub struct QuizId {
 impl<'a> Page<'a> {
     /// Returns the quizzes that are valid.
     pub fn quizzes(&self) -> Vec<PlacedQuiz<'a>> {
+        self.all_quizzes().into_iter().flatten().collect()
+    }
+
+    /// Returns each quiz, or else its byte offset and its mistake.
+    pub fn all_quizzes(&self) -> Vec<Result<PlacedQuiz<'a>, (usize, Text)>> {
         let mut quizzes = Vec::new();
         let mut position = 0;
         let mut task = None;
@@ -62,9 +67,10 @@ impl<'a> Page<'a> {
             position += 1;
             let after = &self.blocks[index + 1..];
             let body = &after[..after.partition_point(|inner| inner.start < block.scope.end)];
-            if let Ok(quiz) = Quiz::new(body) {
-                quizzes.push(PlacedQuiz { position, scope: block.scope.clone(), task, quiz });
-            }
+            quizzes.push(match Quiz::new(body) {
+                Ok(quiz) => Ok(PlacedQuiz { position, scope: block.scope.clone(), task, quiz }),
+                Err(mistake) => Err((block.start, mistake)),
+            });
         }
         quizzes
     }

@@ -49,7 +49,7 @@ async fn results(live: &LiveLab, new_task: NewTask) -> CheckResults {
     let is_new_task = live.state().shown_task != current;
     let is_unopened = is_new_task
         && new_task == NewTask::NotShown
-        && live.options.pace == TaskPace::Student
+        && live.options.pace() == TaskPace::Student
         && lab.mode().shows_results();
     if new_task == NewTask::Shown {
         tasks::mark_shown(live, current);

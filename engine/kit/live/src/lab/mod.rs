@@ -45,7 +45,6 @@ use serde_json::Value;
 
 use crate::home;
 use crate::host::Host;
-use crate::programs::starter_files;
 use crate::protocol::{Client, Property, Reply, Request};
 use crate::session::{Session, TaskPace};
 
@@ -117,7 +116,7 @@ impl LiveLab {
     pub fn new(session: Session, options: LiveOptions, host: impl Host + 'static) -> LiveLab {
         let now = session.world().clock().now();
         let files = options.disk.files(now);
-        home::write_missing(&files, &starter_files(&options.lab), now);
+        home::write_missing(&files, &home::starter_files(&options.lab), now);
         if session.records_work() {
             session.follow_work();
         }
@@ -127,7 +126,7 @@ impl LiveLab {
             state: Mutex::new(State {
                 announced: announcements::Position::at_start(&session),
                 // The student has read the task when opening it.
-                shown_task: if options.pace == TaskPace::Student { session.task_index() } else { 0 },
+                shown_task: if options.pace() == TaskPace::Student { session.task_index() } else { 0 },
                 ..State::default()
             }),
             storing: tokio::sync::Mutex::default(),

@@ -9,7 +9,6 @@ use labkit_work::{Cause, EntryId, Journal, JournalHeader, Parsed, Reversal, Vers
 use super::open_work::{OpenWork, unreadable};
 use super::{LiveOptions, history};
 use crate::home;
-use crate::programs::starter_files;
 use crate::protocol::replies::{MoveKind, Moved, MovedPoints};
 use crate::restart::Restart;
 use crate::session::snapshot::Snapshot;
@@ -153,7 +152,7 @@ impl LiveOptions {
         let restart = Restart::of(self.lab.name(), journal.clone(), &self.lab)?;
         journal.header = JournalHeader { grading_digest: journal.header.grading_digest, ..self.header(now) };
         // Each save warns about a file that is left out.
-        let (files, _) = home::copy(&self.disk.files(now), &starter_files(&self.lab));
+        let (files, _) = home::copy(&self.disk.files(now), &home::starter_files(&self.lab));
         journal.files = files;
 
         let open = &mut *self.work.lock();

@@ -11,7 +11,6 @@ use labkit_work::{
 
 use super::options::LiveOptions;
 use crate::home;
-use crate::programs::starter_files;
 use crate::restart::grading_digest;
 use crate::session::snapshot::Snapshot;
 
@@ -112,7 +111,7 @@ impl LiveOptions {
     }
 
     pub(super) fn restore_files(&self, saved: &HomeFiles, now: Timestamp) {
-        home::restore(saved, &self.disk.files(now), &starter_files(&self.lab), now);
+        home::restore(saved, &self.disk.files(now), &home::starter_files(&self.lab), now);
     }
 
     /// Returns the header for a journal that is saved now.

@@ -48,6 +48,11 @@ impl LiveOptions {
         }
     }
 
+    /// Returns the pace that applies. The page of a guided lab never asks the student to open a task.
+    pub fn pace(&self) -> TaskPace {
+        if self.lab.lab.guided { TaskPace::Auto } else { self.pace }
+    }
+
     pub fn student(&self) -> Option<String> {
         self.student.borrow().clone()
     }
@@ -138,7 +143,7 @@ impl LiveOptions {
     ) -> BoxFuture<'a, (Session, Vec<String>)> {
         Box::pin(async move {
             let session = Session::start(self.lab.clone(), cluster, self.variant_seed(snapshot)).await;
-            session.set_pace(self.pace);
+            session.set_pace(self.pace());
             if let Some(snapshot) = snapshot {
                 let differing_steps = session.restore(snapshot).await;
                 return (session, differing_steps);

@@ -11,7 +11,6 @@ use labkit_work::{Cause, EndReason, HomeFiles, Journal, JournalHeader, Version, 
 use super::open_work::unreadable;
 use super::{LiveLab, checks};
 use crate::home;
-use crate::programs::starter_files;
 use crate::protocol::replies::damaged_records;
 use crate::protocol::requests;
 use crate::session::snapshot::Snapshot;
@@ -133,7 +132,7 @@ impl LiveLab {
     }
 
     fn home_files(&self) -> HomeFiles {
-        let (files, warning) = home::copy(&self.files, &starter_files(&self.options.lab));
+        let (files, warning) = home::copy(&self.files, &home::starter_files(&self.options.lab));
         let reported = std::mem::replace(&mut self.state().files_warning, warning.clone());
         if let Some(warning) = warning
             && Some(&warning) != reported.as_ref()

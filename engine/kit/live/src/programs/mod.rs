@@ -1,10 +1,7 @@
 //! The names and the files of the student's programs. The commands and the lab select a program by the same rules.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
-use labkit_cluster::programs::TYPES;
-use labkit_course::LabFolder;
 use labkit_screen::Failure;
 use labkit_text::text;
 
@@ -23,19 +20,6 @@ pub fn file_of(program: &str) -> String {
 /// Returns the skeleton of a program in a lab without tasks.
 pub fn example(program: &str) -> String {
     include_str!("example.js").replace("NAME", program)
-}
-
-/// Returns the files that the workstation's home folder has from the start, by name.
-pub(crate) fn starter_files(lab: &LabFolder) -> BTreeMap<String, String> {
-    let skeletons = lab.skeletons.iter().map(|(name, source)| (file_of(name), source.clone()));
-    let mut files: BTreeMap<String, String> = skeletons.collect();
-    if !lab.lab.mode().has_tasks() {
-        files.insert(file_of(EXAMPLE), example(EXAMPLE));
-    }
-    if !files.is_empty() {
-        files.insert(TYPES_FILE.to_owned(), TYPES.to_owned());
-    }
-    files
 }
 
 impl Programs {
@@ -97,6 +81,8 @@ pub fn new_name(name: &str) -> Result<String, Failure> {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use super::*;
 
     /// `expected` is the name of the program, or a part of the error.

@@ -133,7 +133,7 @@ impl Writer {
     /// Removes the markup of a line. Each link to another page becomes the number of a footnote.
     fn inline(&mut self, line: &str) -> String {
         without_markup(line, |target| {
-            if target.is_empty() || target.starts_with('#') {
+            if target.is_empty() || target.starts_with('#') || target.starts_with("data:") {
                 return String::new();
             }
             self.links.push(target.to_owned());

@@ -44,7 +44,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_checks::{Task, Watches, WorkAhead};
-use labkit_cluster::Cluster;
+use labkit_cluster::{Cluster, Gap, StandIn};
 use labkit_course::variants::fill_in;
 use labkit_course::{EarlierRun, Lab, LabFolder, Mode};
 use labkit_replay::hidden_setup::SetupPolicy;
@@ -53,6 +53,7 @@ use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::CheckReport;
 use labkit_run::state::{Moment, Run, RunSettings};
 use labkit_sim::{Seed, World};
+use labkit_steps::Step;
 use labkit_text::Text;
 use labkit_why::ChangeLog;
 use parking_lot::Mutex;
@@ -339,8 +340,21 @@ impl Session {
         let mut warnings = std::mem::take(&mut self.inner.state.lock().warnings);
         if let Some(simulation) = self.inner.run.cluster.simulation() {
             let gaps = self.inner.run.gaps.read_objects(simulation);
-            warnings.extend(gaps.iter().filter(|found| found.gap.hides_failure()).map(|found| found.text()));
+            let for_student =
+                gaps.iter().filter(|found| found.gap.hides_failure() && !self.is_authors(&found.gap));
+            warnings.extend(for_student.map(|found| found.text()));
         }
         warnings
+    }
+
+    /// Whether a gap is about an image that the lab's author has chosen. Lint tells the author about it.
+    fn is_authors(&self, gap: &Gap) -> bool {
+        let (Gap::Pull { image: name }
+        | Gap::StandIn(StandIn::Server { program: name, .. } | StandIn::Task { program: name })) = gap
+        else {
+            return false;
+        };
+        let is_named = |step: &Step| serde_json::json!(step).to_string().contains(name.as_str());
+        self.lab().guided || self.lab().setup_steps().any(is_named)
     }
 }

@@ -78,7 +78,13 @@ impl OpenCourse {
                 labs.push(LabEntry::new(name));
             }
         }
-        let session = CourseSession { id: "drawn".to_owned(), title: text!("Drills"), chapter: None, labs };
+        let session = CourseSession {
+            id: "drawn".to_owned(),
+            title: text!("Drills"),
+            chapter: None,
+            labs,
+            pages: Vec::new(),
+        };
         self.loaded.course.sessions.push(session);
         Ok(OpenCourse::new(self.loaded, self.outline.folder))
     }

@@ -31,7 +31,7 @@ pub fn page(screen: &Screen, course: &Outline, student: &StudentProgress) -> Vec
 pub fn sessions(screen: &Screen, course: &Outline, student: &StudentProgress) -> Vec<String> {
     let name_width = course.labs().map(|(_, lab)| lab.name().len()).max().unwrap_or(0);
     let mut lines = Vec::new();
-    for session in course.sessions() {
+    for session in course.sessions().iter().filter(|session| !session.labs.is_empty()) {
         lines.push(String::new());
         lines.extend(screen.wrap("", &session.title));
         for (number, lab) in &session.labs {

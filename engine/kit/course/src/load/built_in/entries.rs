@@ -104,7 +104,8 @@ impl Resolver<'_> {
                 });
             }
         }
-        if !labs.is_empty() {
+        // A session with only `builtin:drills` has no place in the book.
+        if !labs.is_empty() || session.labs.is_empty() || !session.pages.is_empty() {
             self.resolved.course.sessions.push(CourseSession { labs, chapter: None, ..session.clone() });
         }
     }

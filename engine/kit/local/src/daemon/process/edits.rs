@@ -73,8 +73,10 @@ impl Source {
     async fn try_reload(&self, running: &LiveLab) -> Result<Option<Edit>, Failure> {
         let lab = read_lab(&self.folder)?;
         let old = &running.options().lab;
-        let looks_same =
-            lab.readme == old.readme && lab.skeletons == old.skeletons && lab.lab.picture == old.lab.picture;
+        let looks_same = lab.readme == old.readme
+            && lab.skeletons == old.skeletons
+            && lab.files == old.files
+            && lab.lab.picture == old.lab.picture;
         if lab.digest() == old.digest() && looks_same {
             return Ok(None);
         }
