@@ -73,7 +73,7 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("workbench", &["commands"]),
             ("local", &["workbench", "built-in", "submissions", "real-cluster"]),
             ("lint", &["live"]),
-            ("draft", &["lint"]),
+            ("draft", &["lint", "workbench"]),
             ("handout", &["live"]),
             ("book", &["handout"]),
             ("operator-trials", &["live"]),

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::cluster::Usage;
-use crate::names::{slug, title_of_name};
+use crate::names::{id_of_title, title_of_name};
 use crate::objects::{self, Naming, Object};
 use crate::work::Work;
 use crate::written_check::{WrittenCheck, list_item};
@@ -38,11 +38,6 @@ const SETUP_TIME: &str = "15s";
 const LEFT_OUT_MAX: usize = 20;
 
 const MINUTES_PER_TASK: usize = 10;
-
-/// Maximum number of words in the id of a task.
-const ID_WORDS_MAX: usize = 3;
-/// Words of a title that the id of its task leaves out.
-const STOP_WORDS: [&str; 9] = ["a", "an", "the", "and", "for", "in", "of", "to", "with"];
 
 /// A lab that is being drafted.
 #[derive(Clone)]
@@ -64,6 +59,8 @@ pub(crate) struct WrittenTask {
     pub may_change: Option<Vec<String>>,
     /// The objects that the solution deletes in order to create them again.
     pub deletes: Vec<String>,
+    /// Whether the solution changes an object of the setup, so that finding its mistake is the task.
+    pub is_repair: bool,
 }
 
 /// The lab up to one task, with checks that are being tried there.
@@ -98,6 +95,7 @@ impl Bench {
                 checks: vec![WrittenCheck::passing_at_once()],
                 may_change: None,
                 deletes: Vec::new(),
+                is_repair: false,
             });
         }
         let cluster = cluster::for_demonstration(demonstration.cluster.as_ref());
@@ -204,6 +202,9 @@ impl Bench {
             }
             if !written.deletes.is_empty() {
                 task["deletes"] = json!(written.deletes);
+            }
+            if written.is_repair {
+                task["puzzle"] = json!(true);
             }
             let checks: String = written.checks.iter().map(WrittenCheck::to_yaml).collect();
             tasks += &list_item(&format!("{}checks:\n{checks}", to_compact_yaml(&task)));
@@ -359,14 +360,6 @@ impl Trial {
         };
         Run { passed: (0..self.count).map(has_passed).collect(), objects: observation.objects(), report }
     }
-}
-
-/// The first meaningful words of a title: `repair-shop`.
-fn id_of_title(title: &str) -> String {
-    let slug = slug(title);
-    let words: Vec<&str> =
-        slug.split('-').filter(|word| !STOP_WORDS.contains(word)).take(ID_WORDS_MAX).collect();
-    words.join("-")
 }
 
 fn tried_id(number: usize) -> String {

@@ -1,4 +1,4 @@
-//! Writes a lab from a demonstration of it, a scenario or a template.
+//! Writes a lab from a demonstration of it, a lesson, a scenario or a template.
 //!
 //! - `plan`: where the tasks of a demonstration begin and end. `assignment`: the title and the files of a task's text.
 //! - `work`: the author's commands and files, as steps. `typed` has the commands of kubectl as they were typed.
@@ -7,7 +7,8 @@
 //! - `objects`: what a task's solution has written. `goals`: what the task asks for. `may_change`: its rule.
 //! - `checks` writes the goals into `lab.yaml`, and `page` into the instructions. `written_check` is one entry there.
 //! - `edits`: merges a new draft with the author's edits.
-//! - [`scenario`]: a lab from a killercoda or Katacoda scenario instead.
+//! - [`workshop`]: a course from lessons in Markdown instead. [`scenario`]: a lab from a killercoda or Katacoda scenario.
+//!   `markup` reads the pages of both.
 //! - [`template`]: a lab or a course that starts from an example instead. `folder_name`: the names that they can have.
 //!
 //! Invariants: each check that is turned on was seen to pass with the solution. Each value of the solution is in a check or in a comment.
@@ -20,6 +21,7 @@ mod cluster;
 mod edits;
 mod folder_name;
 mod goals;
+mod markup;
 mod may_change;
 mod names;
 mod objects;
@@ -31,6 +33,7 @@ pub mod template;
 mod tests;
 mod typed;
 mod work;
+pub mod workshop;
 mod written_check;
 
 #[cfg(test)]
@@ -47,7 +50,7 @@ pub use assignment::{linked_files, title_of_assignment};
 use bench::Bench;
 pub use edits::Update;
 pub use folder_name::{is_name, suggested_name};
-use goals::{Goal, SolvedTask};
+use goals::{Goal, GoalKind, SolvedTask};
 pub use names::title_of_name;
 pub use plan::Plan;
 pub use typed::Typed;
@@ -127,6 +130,17 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
         bench.tasks[index].may_change = may_change::of(&effect, &objects);
         let replaced = effect.changes.iter().filter(|change| change.is_replaced);
         bench.tasks[index].deletes = replaced.map(|change| kubectl_name(change.object())).collect();
+        // An outcome that fails at first and needs no new object shows that something is broken.
+        let is_broken = goals.iter().any(|goal| goal.kind == GoalKind::Outcome && !goal.holds_at_start);
+        let has_setup = !bench.demonstration.tasks[index].setup.is_empty();
+        if is_broken
+            && has_setup
+            && effect.changes.iter().all(|change| !change.is_creation() && !change.is_deletion())
+        {
+            bench.tasks[index].is_repair = true;
+            let title = &bench.demonstration.tasks[index].title;
+            notes.push(text!("`{title}` is a repair, so its failed checks do not name the cause. To show it, remove `puzzle: true`."));
+        }
         goals_by_task.push(goals);
     }
     notes.extend(bench.problems()?);

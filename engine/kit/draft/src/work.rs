@@ -16,7 +16,7 @@ const PAUSE_MIN_MS: u64 = 2000;
 const PAUSE: &str = "15s";
 
 /// The letters of the names that Kubernetes generates.
-const GENERATED_LETTERS: &str = "bcdfghjklmnpqrstvwxz2456789";
+pub(crate) const GENERATED_LETTERS: &str = "bcdfghjklmnpqrstvwxz2456789";
 const POD_SUFFIX_LENGTH: usize = 5;
 const TEMPLATE_HASH_LENGTH_MIN: usize = 8;
 

@@ -9,10 +9,10 @@ use labkit_notation::shell_words::shell_quoted;
 use labkit_text::text;
 use regex::Regex;
 
+use crate::markup::code::with_input;
 use crate::scenario::backend::{Backend, CONTROL_PLANE};
 use crate::scenario::index::Asset;
 use crate::scenario::reader::Reader;
-use crate::scenario::solution::with_input;
 
 const FOLDER: &str = "assets";
 

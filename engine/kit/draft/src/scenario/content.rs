@@ -4,6 +4,7 @@ use labkit_course::{Files, MemoryFiles};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 
+use crate::markup::escape::literal;
 use crate::scenario::assets::{AssetScript, asset_scripts, undeclared};
 use crate::scenario::backend::Backend;
 use crate::scenario::index::{Index, Step};
@@ -107,7 +108,7 @@ fn introduction(index: &Index, reader: &mut Reader<'_>) -> Section {
     let step = &index.details.intro;
     let mut intro = section(step, reader);
     if step.text.is_empty() {
-        intro.page.markdown = page::literal(&index.description);
+        intro.page.markdown = literal(&index.description);
     }
     intro
 }

@@ -81,6 +81,10 @@ impl Scenario {
         }
 
         adjustments.failing = rehearsal.failed_setups.keys().cloned().collect();
+        adjustments.endless = std::mem::take(&mut rehearsal.endless_setups);
+        for file in &adjustments.endless {
+            warnings.push(text!("{file} does not end, so it keeps running beside the student"));
+        }
         let files = self.lab_files_with(name, &adjustments);
         let lab = load(&files)?;
         let report = grade(&lab, &lab.solution, &for_verdicts("solution", SEED));

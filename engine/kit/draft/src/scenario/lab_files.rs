@@ -6,9 +6,9 @@ use labkit_course::MemoryFiles;
 use labkit_notation::document::to_compact_yaml;
 use serde_json::{Value, json};
 
+use crate::markup::escape::literal;
 use crate::scenario::backend::{CONTROL_PLANE, storage_class};
 use crate::scenario::content::{Scenario, Section, Task};
-use crate::scenario::page::literal;
 use crate::scenario::solution::inputs;
 
 pub(crate) const SOLUTION: &str = "solution/submission.yaml";
@@ -23,6 +23,8 @@ const PATIENCE: &str = "2m";
 pub(crate) struct Adjustments {
     /// The scripts whose failure the setup ignores, as killercoda does.
     pub failing: BTreeSet<String>,
+    /// The scripts that do not end, and go on beside the student.
+    pub endless: BTreeSet<String>,
     /// Whether pods may also run on the control plane of two nodes.
     pub removes_taint: bool,
 }
@@ -48,12 +50,11 @@ impl Scenario {
             let command = format!("taint node {CONTROL_PLANE} node-role.kubernetes.io/control-plane-");
             setup.push(json!({"kubectl": command}));
         }
-        let failing = &adjustments.failing;
         for assets in &self.assets {
             setup.push(json!({"script": {"file": assets.file, "in": format!("node/{}", assets.node)}}));
         }
-        setup.extend(setup_steps(&self.intro, failing));
-        let tasks: Vec<Value> = self.tasks.iter().map(|task| task_definition(task, failing)).collect();
+        setup.extend(setup_steps(&self.intro, adjustments));
+        let tasks: Vec<Value> = self.tasks.iter().map(|task| task_definition(task, adjustments)).collect();
         json!({
             "apiVersion": "labkit.dev/v1",
             "kind": "Lab",
@@ -111,12 +112,13 @@ impl Scenario {
     }
 }
 
-fn task_definition(task: &Task, failing: &BTreeSet<String>) -> Value {
+fn task_definition(task: &Task, adjustments: &Adjustments) -> Value {
     let mut definition = json!({"id": task.id});
     if !task.title.is_empty() {
         definition["title"] = json!({"en": without_templates(&task.title)});
     }
-    let setup: Vec<Value> = task.sections.iter().flat_map(|section| setup_steps(section, failing)).collect();
+    let setup: Vec<Value> =
+        task.sections.iter().flat_map(|section| setup_steps(section, adjustments)).collect();
     if !setup.is_empty() {
         definition["setup"] = setup.into();
     }
@@ -129,11 +131,14 @@ fn task_definition(task: &Task, failing: &BTreeSet<String>) -> Value {
     definition
 }
 
-fn setup_steps(section: &Section, failing: &BTreeSet<String>) -> Vec<Value> {
+fn setup_steps(section: &Section, adjustments: &Adjustments) -> Vec<Value> {
     let step = |file: &String| {
         let mut script = json!({"file": without_templates(file)});
-        if failing.contains(file) {
+        if adjustments.failing.contains(file) {
             script["mayFail"] = true.into();
+        }
+        if adjustments.endless.contains(file) {
+            script["keepsRunning"] = true.into();
         }
         json!({"script": script})
     };

@@ -9,7 +9,7 @@
 //! of a page's prose has a meaning, only its markup. What labkit lacks is observed in a run.
 
 mod assets;
-mod backend;
+pub(crate) mod backend;
 mod content;
 mod import;
 mod index;

@@ -1,7 +1,7 @@
 //! Plays a lab as killercoda would: each verification runs in the cluster itself, before and after the task's solution.
 //! Unlike a graded run, it notes the gaps of every script.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use labkit_checks::Task;
@@ -10,7 +10,7 @@ use labkit_course::LabFolder;
 use labkit_replay::{boot_at, steps_by_task};
 use labkit_run::state::Run;
 use labkit_sim::{Pace, World};
-use labkit_steps::{Step, last_line, run_unlisted};
+use labkit_steps::{Script, Step, last_line, run_unlisted};
 use labkit_text::{Text, text};
 use serde::Serialize;
 
@@ -34,6 +34,8 @@ pub(crate) struct Rehearsal {
     pub gaps: Vec<ScenarioGap>,
     /// The error of each script of a setup that has failed, by its path.
     pub failed_setups: BTreeMap<String, Text>,
+    /// The scripts of a setup that have not ended.
+    pub endless_setups: BTreeSet<String>,
     /// One for each task.
     pub verifications: Vec<Verification>,
 }
@@ -82,8 +84,13 @@ impl Rehearsal {
                 continue;
             };
             let gaps = Gaps::silent();
+            let began = run.now();
             let ended = gaps.collect(script.execute(run)).await;
             self.note_gaps(&script.file, &gaps);
+            if run.now() - began >= Script::TIME_MAX {
+                self.endless_setups.insert(script.file.clone());
+                continue;
+            }
             let error = match ended {
                 Ok(output) => error_of(&output),
                 Err(error) => Some(error),

@@ -1,13 +1,9 @@
 //! The solution of a step: what a student enters who follows all code blocks of its page, including the folded ones.
 
-use labkit_notation::document::parse_manifest;
 use labkit_notation::manifests::has_manifest_ending;
 use labkit_notation::shell_words::{shell_quoted, split};
-use serde::Deserialize;
-use serde::de::IgnoredAny;
 
-/// The editors of a node.
-const EDITORS: [&str; 3] = ["nano", "vi", "vim"];
+use crate::markup::code::{EDITORS, with_input};
 
 /// A code block that a student can act on.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -15,27 +11,6 @@ pub(crate) enum Block {
     Commands(String),
     /// Whole objects, not a fragment of one.
     Manifest(String),
-}
-
-/// The fields that make a YAML document a whole object.
-#[derive(Deserialize)]
-#[expect(dead_code, reason = "only the presence of the fields counts")]
-struct Object {
-    #[serde(rename = "apiVersion")]
-    api_version: String,
-    kind: String,
-    metadata: Metadata,
-}
-
-#[derive(Deserialize)]
-#[expect(dead_code, reason = "only the presence of the field counts")]
-struct Metadata {
-    name: IgnoredAny,
-}
-
-pub(crate) fn is_manifest(code: &str) -> bool {
-    let Ok(documents) = parse_manifest(code) else { return false };
-    !documents.is_empty() && documents.iter().all(|document| Object::deserialize(document).is_ok())
 }
 
 /// Returns the input for each block. A manifest becomes the content of the file that the block before it opens in an
@@ -92,14 +67,4 @@ fn as_word(path: &str) -> String {
         Some(below_home) => format!("~/{}", shell_quoted(below_home)),
         None => shell_quoted(path),
     }
-}
-
-/// Returns a command with a here-document.
-pub(crate) fn with_input(command: &str, input: &str) -> String {
-    let mut delimiter = "EOF".to_owned();
-    while input.lines().any(|line| line.trim() == delimiter) {
-        delimiter.push('_');
-    }
-    let input = input.strip_suffix('\n').unwrap_or(input);
-    format!("{command} <<'{delimiter}'\n{input}\n{delimiter}\n")
 }

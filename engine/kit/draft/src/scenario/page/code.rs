@@ -1,47 +1,10 @@
-//! A code block of a scenario, with the action that follows it, as in "```{{exec}}".
+//! What a student does with a code block of a scenario.
 
+use crate::markup::code::{Action, Code, fenced, is_manifest, is_yaml};
 use crate::scenario::backend::WORKER;
-use crate::scenario::solution::{Block, is_manifest};
+use crate::scenario::solution::Block;
 
 const SHELLS: [&str; 5] = ["bash", "console", "sh", "shell", "zsh"];
-
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(super) struct Code {
-    /// The indentation of a list, or the `>` of a quotation.
-    pub prefix: String,
-    pub language: String,
-    /// Each line ends with a line feed.
-    pub text: String,
-    pub action: Action,
-}
-
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Action {
-    #[default]
-    None,
-    Copy,
-    Execute,
-    /// Katacoda's `{{execute HOST2}}`.
-    ExecuteOnWorker,
-}
-
-impl Action {
-    /// Reads what is between the braces. Returns `None` for text that is no action.
-    pub fn parse(marker: &str) -> Option<Action> {
-        let words: Vec<&str> = marker.split_whitespace().collect();
-        match words.as_slice() {
-            [] | ["open"] => Some(Action::None),
-            ["copy"] => Some(Action::Copy),
-            ["exec" | "execute", options @ ..] if options.contains(&"HOST2") => Some(Action::ExecuteOnWorker),
-            ["exec" | "execute", ..] => Some(Action::Execute),
-            _ => None,
-        }
-    }
-
-    pub fn executes(self) -> bool {
-        matches!(self, Action::Execute | Action::ExecuteOnWorker)
-    }
-}
 
 impl Code {
     /// Returns the commands or the manifest in the block, or `None` if a student has nothing to enter.
@@ -54,6 +17,9 @@ impl Code {
         }
         if !self.action.executes() && is_manifest(&self.text) {
             return Some(Block::Manifest(self.text.clone()));
+        }
+        if !self.action.executes() && is_yaml(&self.text) {
+            return None;
         }
         let is_copied = self.action == Action::Copy && self.language.is_empty();
         if !self.action.executes() && !is_copied && !SHELLS.contains(&self.language.as_str()) {
@@ -77,14 +43,12 @@ impl Code {
             Some(Block::Commands(_)) if self.is_transcript() => ("console", self.text.clone()),
             Some(Block::Commands(commands)) => ("bash", commands),
             Some(Block::Manifest(manifest)) => ("yaml", manifest),
+            None if SHELLS.contains(&self.language.as_str()) && is_yaml(&self.text) => {
+                ("yaml", self.text.clone())
+            }
             None if self.language.is_empty() => ("text", self.text.clone()),
             None => (self.language.as_str(), self.text.clone()),
         };
-        let mut fence = "```".to_owned();
-        while text.contains(&fence) {
-            fence.push('`');
-        }
-        let block = format!("{fence}{language}\n{text}{fence}");
-        block.lines().map(|line| format!("{}{line}\n", self.prefix)).collect()
+        fenced(&self.prefix, language, &text)
     }
 }

@@ -3,10 +3,9 @@
 use labkit_course::page::{Link, Page};
 use labkit_text::{Text, text};
 
-use super::replaced;
+use crate::markup::escape::SCHEMES;
+use crate::markup::replaced;
 use crate::scenario::reader::Reader;
-
-const SCHEMES: [&str; 3] = ["http://", "https://", "mailto:"];
 
 /// Points the links of a page at the copies of their files.
 ///

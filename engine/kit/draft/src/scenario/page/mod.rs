@@ -1,23 +1,18 @@
 //! Converts a page of a scenario to a part of a lab's README.
 //!
-//! - `scan`: finds the scenario's own markup, which is not Markdown. `code`: its code blocks.
-//! - `headings`: fits the headings into a task. `escape`: keeps text from being taken for HTML or a directive.
-//! - `links`: copies the files that a page links to.
+//! - `code`: what a student does with a code block. `placeholders`: the addresses of the nodes' ports.
+//! - `headings`: fits the headings into a task. `links`: copies the files that a page links to.
 
 mod code;
-mod escape;
 mod headings;
 mod links;
-mod scan;
+mod placeholders;
 
-use std::ops::Range;
-
+use crate::markup::escape;
+use crate::markup::scan::{self, Part};
 use crate::scenario::reader::Reader;
 use crate::scenario::solution::Block;
 use headings::Placement;
-use scan::Part;
-
-pub(crate) use escape::literal;
 
 #[derive(Debug, Default)]
 pub(crate) struct ConvertedPage {
@@ -25,16 +20,14 @@ pub(crate) struct ConvertedPage {
     pub blocks: Vec<Block>,
 }
 
-/// A range of a text, and what takes its place.
-type Replacement = (Range<usize>, String);
-
 /// Converts a page, and copies the files that it links to.
 ///
 /// `path` is that of the page in the scenario. A first heading that repeats `title` is left out.
 pub(crate) fn convert(path: &str, markdown: &str, title: &str, reader: &mut Reader<'_>) -> ConvertedPage {
     let mut writer = Writer { title, pieces: Vec::new(), pending: String::new(), depth: 0 };
     let mut blocks = Vec::new();
-    for part in scan::parts(markdown) {
+    let markdown = placeholders::filled(markdown);
+    for (_, part) in scan::parts((1..).zip(markdown.lines().map(str::to_owned))) {
         match part {
             Part::Line(line) => writer.pending += &format!("{line}\n"),
             Part::Code(code) => {
@@ -42,6 +35,7 @@ pub(crate) fn convert(path: &str, markdown: &str, title: &str, reader: &mut Read
                 blocks.extend(code.block());
             }
             Part::DetailsStart { summary } => writer.open_details(&summary),
+            Part::Comment(_) => {}
             Part::DetailsEnd => writer.close_details(),
         }
     }
@@ -93,19 +87,4 @@ impl Writer<'_> {
         }
         self.pieces.join("\n\n")
     }
-}
-
-/// Applies replacements to a text. Of those that overlap, only the first one applies.
-fn replaced(text: &str, mut replacements: Vec<Replacement>) -> String {
-    replacements.sort_by_key(|(range, _)| range.start);
-    let mut result = String::new();
-    let mut end = 0;
-    for (range, new) in replacements {
-        if range.start >= end {
-            result += &text[end..range.start];
-            result += &new;
-            end = range.end;
-        }
-    }
-    result + &text[end..]
 }

@@ -7,11 +7,11 @@ use std::sync::LazyLock;
 use labkit_notation::shell_words::shell_quoted;
 use regex::{Captures, Regex};
 
-use super::code::{Action, Code};
-use crate::scenario::solution::with_input;
+use super::code::{Action, Code, with_input};
+use super::pattern;
 
-/// Matches the opening fence of a code block. The groups are its prefix, the fence, and the language.
-static FENCE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^([ \t>]*)(`{3,}|~{3,})\s*([\w+-]*)[^`]*$"));
+/// Matches the opening fence of a code block. The groups are its prefix, the fence, the language, and the rest.
+static FENCE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^([ \t>]*)(`{3,}|~{3,})\s*([\w+-]*)([^`]*)$"));
 static TRAILING_MARKER: LazyLock<Regex> = LazyLock::new(|| pattern(r"\s*\{\{([^{}]*)\}\}\s*$"));
 static PRE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*<pre(\s[^>]*)?>"));
 static FILE_NAME: LazyLock<Regex> = LazyLock::new(|| pattern(r#"data-filename="([^"]+)""#));
@@ -28,31 +28,33 @@ static TAG: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"`[^`]*`|(<!--|(?i-u:</?details|<summary)(?:\s[^>]*)?>)"));
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Part {
+pub(crate) enum Part {
     Line(String),
     Code(Code),
+    Comment(String),
     DetailsStart { summary: String },
     DetailsEnd,
 }
 
+#[derive(Default)]
 struct Scanner {
-    lines: VecDeque<String>,
-    parts: Vec<Part>,
+    lines: VecDeque<(usize, String)>,
+    /// The numbers of the last line that was taken, and of the line with which the current part begins.
+    number: usize,
+    start: usize,
+    parts: Vec<(usize, Part)>,
     /// The commands in the sentences of the current paragraph. They follow it as blocks, which a reader can click.
     inline_commands: Vec<Code>,
     /// The indentation of each open `<details>`, which its content loses.
     indents: Vec<usize>,
 }
 
-pub(super) fn pattern(expression: &str) -> Regex {
-    Regex::new(expression).expect("the pattern is valid")
-}
-
-/// Splits a page into lines of text, code blocks, and the starts and ends of collapsed sections.
-pub(super) fn parts(markdown: &str) -> Vec<Part> {
-    let lines = markdown.lines().map(str::to_owned).collect();
-    let mut scanner = Scanner { lines, parts: Vec::new(), inline_commands: Vec::new(), indents: Vec::new() };
+/// Splits numbered lines into lines of text, code blocks, comments, and the starts and ends of collapsed sections. Each part
+/// has the number of its first line.
+pub(crate) fn parts(lines: impl IntoIterator<Item = (usize, String)>) -> Vec<(usize, Part)> {
+    let mut scanner = Scanner { lines: lines.into_iter().collect(), ..Scanner::default() };
     while let Some(line) = scanner.next_line() {
+        scanner.start = scanner.number;
         scanner.scan(&line);
     }
     scanner.end_paragraph();
@@ -61,7 +63,8 @@ pub(super) fn parts(markdown: &str) -> Vec<Part> {
 
 impl Scanner {
     fn next_line(&mut self) -> Option<String> {
-        let line = self.lines.pop_front()?;
+        let (number, line) = self.lines.pop_front()?;
+        self.number = number;
         let indent = line.len() - line.trim_start_matches(' ').len();
         Some(line[indent.min(self.indents.iter().sum())..].to_owned())
     }
@@ -69,7 +72,7 @@ impl Scanner {
     fn scan(&mut self, line: &str) {
         if let Some(fence) = FENCE.captures(line) {
             let code = self.fenced_code(&fence[1], &fence[2], &fence[3]);
-            self.push_block(Part::Code(code));
+            self.push_block(Part::Code(Code { attributes: fence[4].to_owned(), ..code }));
         } else if let Some(tag) = PRE.find(line) {
             let text = self.text_until(&line[tag.end()..], "</pre>");
             self.push_block(Part::Code(preformatted(tag.as_str(), &text)));
@@ -86,11 +89,12 @@ impl Scanner {
             self.prose(before);
         }
         if tag == "<!--" {
-            self.text_until(after, "-->");
+            let text = self.text_until(after, "-->");
+            self.parts.push((self.start, Part::Comment(text)));
         } else if tag.starts_with("<summary") {
             let text = self.text_until(after, "</summary>");
             let is_blank = |part: &Part| matches!(part, Part::Line(line) if line.trim().is_empty());
-            match self.parts.iter_mut().rfind(|part| !is_blank(part)) {
+            match self.parts.iter_mut().map(|(_, part)| part).rfind(|part| !is_blank(part)) {
                 Some(Part::DetailsStart { summary }) => *summary = text,
                 _ => self.prose(&text),
             }
@@ -108,7 +112,7 @@ impl Scanner {
     /// Makes the rest of a line the next line to scan.
     fn put_back(&mut self, rest: &str) {
         if !rest.trim().is_empty() {
-            self.lines.push_front(rest.trim_start().to_owned());
+            self.lines.push_front((self.number, rest.trim_start().to_owned()));
         }
     }
 
@@ -173,17 +177,17 @@ impl Scanner {
         let unmarked = SPAN.replace_all(line, |span: &Captures<'_>| {
             if action_of(span).is_some() { span["code"].to_owned() } else { span[0].to_owned() }
         });
-        self.parts.push(Part::Line(unmarked.into_owned()));
+        self.parts.push((self.start, Part::Line(unmarked.into_owned())));
         self.inline_commands.extend(commands);
     }
 
     fn push_block(&mut self, part: Part) {
         self.end_paragraph();
-        self.parts.push(part);
+        self.parts.push((self.start, part));
     }
 
     fn end_paragraph(&mut self) {
-        self.parts.extend(self.inline_commands.drain(..).map(Part::Code));
+        self.parts.extend(self.inline_commands.drain(..).map(|code| (self.start, Part::Code(code))));
     }
 }
 

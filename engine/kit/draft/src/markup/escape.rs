@@ -1,12 +1,13 @@
-//! Keeps the text of a scenario from being taken for active HTML, for a directive of labkit, or for one of mdBook.
+//! Keeps the text of a page from being taken for active HTML, for a directive of labkit, or for one of mdBook.
 
 use std::sync::LazyLock;
 
-use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
+use labkit_course::page::MARKDOWN_OPTIONS;
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use regex::{Captures, Regex};
 
-use super::replaced;
-use super::scan::pattern;
+use super::code::fenced;
+use super::{pattern, replaced};
 
 /// The elements that stay, without their attributes.
 const KEPT: [&str; 22] = [
@@ -26,11 +27,29 @@ static ADDRESS: LazyLock<Regex> = LazyLock::new(|| pattern(r#"\s(?:src|href)\s*=
 static OF_MDBOOK: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"\{\{\s*#(include|rustdoc_include|playground|playpen|title)\s+([^}]+)\}\}"));
 
+/// Only a page that was made for it needs more. It is shown as code.
+const ROUNDS_MAX: usize = 10;
+
+/// The beginnings of the addresses that a page can link to.
+pub(crate) const SCHEMES: [&str; 3] = ["http://", "https://", "mailto:"];
+
 const BRACE: &str = "&#123;";
 
 /// Escapes the active HTML and the directives in Markdown.
-pub(super) fn markdown(source: &str) -> String {
-    let escaped = without_directives(&without_active_html(source));
+pub(crate) fn markdown(source: &str) -> String {
+    // An escape can change how the text around it is read.
+    let mut escaped = source.to_owned();
+    for round in 0.. {
+        let next = without_directives(&without_active_html(&escaped));
+        if next == escaped {
+            break;
+        }
+        escaped = if round < ROUNDS_MAX {
+            next
+        } else {
+            return fenced("", "text", &OF_MDBOOK.replace_all(source, ""));
+        };
+    }
     let as_text = |directive: &Captures<'_>| {
         format!("\\{{{{#{} {}}}}}", &directive[1], directive[2].replace('\n', " "))
     };
@@ -52,7 +71,7 @@ pub(crate) fn literal(text: &str) -> String {
 }
 
 /// Returns the content of a `<summary>` as one line of HTML without tags.
-pub(super) fn summary(html: &str) -> String {
+pub(crate) fn summary(html: &str) -> String {
     let line = html.split_whitespace().collect::<Vec<_>>().join(" ");
     let without_tags = TAG.replace_all(&line, |tag: &Captures<'_>| {
         let name = name_of(tag);
@@ -66,14 +85,24 @@ pub(super) fn summary(html: &str) -> String {
 }
 
 fn parser(source: &str) -> Parser<'_> {
-    Parser::new_ext(source, Options::ENABLE_TABLES)
+    Parser::new_ext(source, MARKDOWN_OPTIONS)
 }
 
 fn without_active_html(source: &str) -> String {
     let mut replacements = Vec::new();
     for (event, range) in parser(source).into_offset_iter() {
-        if !matches!(event, Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_)) {
-            continue;
+        match &event {
+            Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => {}
+            Event::Start(Tag::Link { dest_url, .. }) if has_other_scheme(dest_url) => {
+                replacements.push((range.start..range.start, "\\".to_owned()));
+                continue;
+            }
+            // mdBook would give the element these attributes.
+            Event::Start(Tag::Heading { attrs, classes, .. }) if !attrs.is_empty() || !classes.is_empty() => {
+                replacements.push((range.clone(), source[range].replace('{', BRACE)));
+                continue;
+            }
+            _ => continue,
         }
         let html = &source[range.clone()];
         // killercoda's pages use this for spacing.
@@ -83,6 +112,13 @@ fn without_active_html(source: &str) -> String {
         replacements.push((range, harmless));
     }
     replaced(source, replacements)
+}
+
+/// Whether a link can run a script, as one to `javascript:` does.
+fn has_other_scheme(target: &str) -> bool {
+    let target = target.to_lowercase();
+    let start = target.split(['/', '#', '?']).next().unwrap_or_default();
+    start.contains(':') && !SCHEMES.iter().any(|scheme| target.starts_with(scheme))
 }
 
 fn harmless_tag(tag: &Captures<'_>) -> String {
