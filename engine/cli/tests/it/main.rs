@@ -82,5 +82,6 @@ mod submission_forms;
 mod undo;
 mod up;
 mod usage;
+mod workshop;
 
 use labkit_test_translations as _;

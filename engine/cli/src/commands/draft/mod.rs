@@ -33,18 +33,40 @@ pub struct DraftArguments {
     /// Write the lab from a model solution: a manifest, a folder of them, or a ZIP file.
     #[arg(long, value_name = "PATH", conflicts_with_all = ["program", "from"])]
     pub solution: Option<PathBuf>,
-    /// The manifests of the objects that students start with.
-    #[arg(long, value_name = "PATH", requires = "solution")]
+    /// With --solution: the manifests of the objects that students start with.
+    #[arg(long, value_name = "PATH")]
     pub setup: Option<PathBuf>,
-    /// The assignment, in Markdown. It becomes the page of the lab.
-    #[arg(long, value_name = "FILE", requires = "solution")]
+    /// With --solution: the assignment, in Markdown. It becomes the page of the lab.
+    #[arg(long, value_name = "FILE")]
     pub instructions: Option<PathBuf>,
     /// Also require the solution's namespace, paths, variables, sizes and counts. By default, their checks are comments.
-    #[arg(long, requires = "solution")]
+    #[arg(long)]
     pub strict: bool,
     /// The lab's cluster as in lab.yaml, such as '{preset: standard, nodes: {count: 3}}' [default: what the work needs].
     #[arg(long, value_name = "YAML", value_parser = parse_cluster)]
     pub cluster: Option<Value>,
+}
+
+impl DraftArguments {
+    /// clap drops the requirement of an option if another one conflicts with the required one.
+    pub fn require_solution_for_its_options(&self) -> Result<(), Failure> {
+        let given = [
+            ("--instructions", self.instructions.is_some()),
+            ("--setup", self.setup.is_some()),
+            ("--strict", self.strict),
+        ];
+        let Some((option, _)) = given.into_iter().find(|(_, is_given)| *is_given && self.solution.is_none())
+        else {
+            return Ok(());
+        };
+        let refusal = Failure::usage(text!("{option} needs --solution"));
+        Err(match self.instructions.as_deref().map(Path::display) {
+            Some(file) if self.demonstrate => refusal
+                .next(text!("in the demonstration, run labkit record --task TITLE --instructions {file}")),
+            Some(file) => refusal.next(text!("to make a lab from the commands of a page, use --from {file}")),
+            None => refusal,
+        })
+    }
 }
 
 fn parse_cluster(yaml: &str) -> Result<Value, serde_yaml::Error> {

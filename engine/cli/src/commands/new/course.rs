@@ -5,12 +5,13 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use include_dir::{Dir, include_dir};
 use labkit_draft::template::TemplateValues;
-use labkit_screen::{Exit, Outcome, Screen, cannot_read};
+use labkit_files::Files;
+use labkit_screen::{Exit, Failure, Outcome, Screen, cannot_read};
 use labkit_text::{Language, text};
 use serde::Serialize;
 
 use super::template::fill;
-use super::{LAB, new_folder, steps, write};
+use super::{LAB, new_folder, steps, workshop, write};
 use crate::commands::schema;
 use crate::random::random_seed;
 
@@ -37,6 +38,9 @@ pub struct NewCourseArguments {
     /// Parent folder for the new course [default: the current folder].
     #[arg(long, value_name = "DIR")]
     pub dir: Option<PathBuf>,
+    /// Import the lessons in this folder: plain Markdown, or a site of mkdocs, Jekyll or Hugo.
+    #[arg(long, value_name = "DIR")]
+    pub from: Option<PathBuf>,
 }
 
 #[derive(Serialize)]
@@ -49,29 +53,23 @@ struct CourseJson<'a> {
 
 pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     let name = &arguments.new_name;
+    if let Some(from) = &arguments.from {
+        return workshop::import_course(screen, name, arguments.dir.as_deref(), from);
+    }
     let language = screen.language.closest(Language::built_in()).unwrap_or_default();
     let folder = new_folder("course", name, arguments.dir.as_deref())?;
-    let absolute_folder = std::path::absolute(&folder).map_err(|error| cannot_read(&folder, &error))?;
-    // Students' work is stored under the id, so two courses of the same name must not share it.
-    let id = format!("{name}-{:06x}", random_seed().0 % ID_SUFFIXES);
+    let mut files = scaffolding(name, &new_id(name), &folder, language)?;
     let values = TemplateValues {
         names: &[
-            ("@@ID@@", &id),
             ("@@NAME@@: two replicas", "Two replicas"),
             ("@@NAME@@: 레플리카 두 개", "레플리카 두 개"),
-            ("@@LAB@@", FIRST_LAB),
-            ("@@RELEASE@@", env!("CARGO_PKG_VERSION")),
-            ("@@SOURCE@@", SOURCE),
+            ("@@NAME@@", FIRST_LAB),
         ],
         languages: &[language],
-        schemas: &absolute_folder.join("schemas"),
+        schemas: &schemas_of(&folder)?,
     };
-    let lab_names = [values.names, &[("@@NAME@@", FIRST_LAB)]].concat();
-    let course_names = [values.names, &[("@@NAME@@", name.as_str())]].concat();
-    let mut files = fill(&COURSE, &folder, &TemplateValues { names: &course_names, ..values });
-    let lab = fill(&LAB, &folder.join(FIRST_LAB), &TemplateValues { names: &lab_names, ..values });
+    let lab = fill(&LAB, &folder.join(FIRST_LAB), &values);
     files.extend(lab.into_iter().map(|(name, content)| (Path::new(FIRST_LAB).join(name), content)));
-    files.extend(schema::in_subfolder());
     let written = write(&folder, &files)?;
     if screen.json {
         screen.print_json(&CourseJson { course: name, folder: &folder, lab: FIRST_LAB, files: &written });
@@ -79,6 +77,33 @@ pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     }
     print_next_steps(screen, &folder);
     Ok(Exit::Passed)
+}
+
+/// Students' work is stored under the id, so two courses of the same name must not share it.
+pub(super) fn new_id(name: &str) -> String {
+    format!("{name}-{:06x}", random_seed().0 % ID_SUFFIXES)
+}
+
+/// Returns the files of a new course, without its lab.
+pub(super) fn scaffolding(name: &str, id: &str, folder: &Path, language: Language) -> Result<Files, Failure> {
+    let values = TemplateValues {
+        names: &[
+            ("@@ID@@", id),
+            ("@@LAB@@", FIRST_LAB),
+            ("@@RELEASE@@", env!("CARGO_PKG_VERSION")),
+            ("@@SOURCE@@", SOURCE),
+            ("@@NAME@@", name),
+        ],
+        languages: &[language],
+        schemas: &schemas_of(folder)?,
+    };
+    let mut files = fill(&COURSE, folder, &values);
+    files.extend(schema::in_subfolder());
+    Ok(files)
+}
+
+pub(super) fn schemas_of(folder: &Path) -> Result<PathBuf, Failure> {
+    Ok(std::path::absolute(folder).map_err(|error| cannot_read(folder, &error))?.join("schemas"))
 }
 
 fn print_next_steps(screen: &Screen, folder: &Path) {

@@ -5,6 +5,7 @@ mod course;
 mod scenario;
 mod template;
 mod translation;
+mod workshop;
 
 use std::path::{Path, PathBuf};
 
@@ -39,12 +40,13 @@ static PROGRAM_LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-program
 
 #[derive(Debug, Subcommand)]
 pub enum NewCommand {
-    /// Create a lab: from a demonstration, from a model solution, or from an example.
+    /// Create a lab: from a lesson in Markdown, a demonstration, a model solution, or an example.
     ///
-    /// With --demonstrate or --solution, labkit writes the setup, the checks and a page. Otherwise, it creates a small
+    /// With --from PAGE.md, --demonstrate or --solution, labkit writes the checks and a page. Otherwise, it creates a small
     /// working lab, in which you can change one thing at a time. Inside a course, the lab is added to course.yaml,
     /// and withheld from students until you release it.
     #[command(after_help = examples(&[
+        "labkit new lab services --from notes/services.md",
         "labkit new lab wrong-port --demonstrate",
         "labkit new lab guestbook --solution model/ --instructions assignment.md",
         "labkit new lab rollback --scenario killercoda/rollback",
@@ -53,11 +55,12 @@ pub enum NewCommand {
         "labkit new lab my-leader --from kill-the-leader",
     ]))]
     Lab(NewLabArguments),
-    /// Create a course that contains one example lab.
+    /// Create a course: from your lessons in Markdown, or with one example lab.
     ///
-    /// Creates a folder with course.yaml, a working lab, and README.md, the first page of the course's book. The course
-    /// uses the language selected by --lang. Run `labkit lint` to test it and `labkit book build` to build its book.
-    #[command(after_help = examples(&["labkit new course storage-class", "labkit new course storage-class --lang ko"]))]
+    /// With --from, labkit tries the commands of each lesson in the simulation, and writes checks for what they change.
+    /// Run the same command again after you edit a lesson. Without --from, the course has one working lab, in the language
+    /// selected by --lang. Run `labkit lint` to test a course and `labkit book build` to build its book.
+    #[command(after_help = examples(&["labkit new course cloud --from ../my-workshop", "labkit new course storage-class --lang ko"]))]
     Course(course::NewCourseArguments),
     /// Create an empty catalogue for translating labkit's messages.
     ///
@@ -82,8 +85,8 @@ pub struct NewLabArguments {
     /// Create a lab in which students write a controller.
     #[arg(long)]
     pub program: bool,
-    /// Copy this lab, which can be built in, in your course, or a folder.
-    #[arg(long, value_name = "LAB", conflicts_with = "program")]
+    /// Import this lesson in Markdown, or copy this lab, which can be built in, in your course, or a folder.
+    #[arg(long, value_name = "PAGE.md|LAB", conflicts_with_all = ["program", "cluster"])]
     pub from: Option<String>,
     /// Import this killercoda or Katacoda scenario: the folder with its index.json.
     #[arg(long, value_name = "FOLDER", conflicts_with_all = ["program", "from", "demonstrate", "solution", "cluster"])]
@@ -113,15 +116,20 @@ struct JsonOutput<'a> {
 pub fn demonstration(screen: &Screen, arguments: &NewLabArguments) -> Result<Stage, Failure> {
     let name = &arguments.new_name;
     let folder = arguments.dir.as_deref().unwrap_or(Path::new(".")).join(name);
+    arguments.draft.require_solution_for_its_options()?;
     if Stage::of_target(name, &folder).is_none() {
         new_folder("lab", name, arguments.dir.as_deref())?;
     }
     Stage::open_or_create(screen, name, &folder, arguments.draft.cluster.clone())
 }
 
-/// Creates a lab from a scenario, a model solution, another lab or a template.
+/// Creates a lab from a lesson, a scenario, a model solution, another lab or a template.
 pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Outcome {
     let name = &arguments.new_name;
+    arguments.draft.require_solution_for_its_options()?;
+    if let Some(page) = arguments.from.as_ref().filter(|from| workshop::is_page(from)) {
+        return workshop::import_lab(screen, name, arguments.dir.as_deref(), Path::new(page));
+    }
     let folder = new_folder("lab", name, arguments.dir.as_deref())?;
     if let Some(scenario) = &arguments.scenario {
         return scenario::import(screen, name, &folder, scenario);
