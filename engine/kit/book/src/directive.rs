@@ -411,7 +411,7 @@ mod tests {
         .unwrap_err();
         let expected = [
             "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
-            "labs/x/README.md:3: unknown directive `taks`; available: hints, task, diagram, picture, afterwards, fold, notes, objectives, quiz, results, runbook, solution, timeline, objective, title, hint, advice, explanation, question, only, begin, commands, course, drills, exam, kubectl, labs, schema",
+            "labs/x/README.md:3: unknown directive `taks`; available: hints, task, diagram, picture, afterwards, fold, notes, objectives, quiz, results, runbook, solution, timeline, objective, title, hint, advice, explanation, question, only, begin, commands, course, drills, exam, kubectl, labs, playground, schema",
             "labs/x/README.md:4: `hints` requires a task id: {{hints ID}}",
             "labs/x/README.md:5: `results` takes no argument",
             "labs/x/README.md:6: unknown schema y; available: cause.schema.json, course.schema.json, grading.schema.json, lab.schema.json, submission.schema.json",

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use labkit_notation::document::decode;
 
-use crate::LabFiles;
+use crate::{LabFiles, course_edits};
 
 /// The changes that bring the folder of a lab up to a new draft. Paths are relative to that folder.
 #[derive(Debug, Default)]
@@ -79,7 +79,9 @@ fn merge(earlier: &[u8], present: &[u8], new: &[u8]) -> Option<Vec<u8>> {
         return Some(merged);
     }
     let text = |bytes: &[u8]| decode("", bytes).ok();
-    let merged = diffy::merge(&text(earlier)?, &text(present)?, &text(new)?).ok()?;
+    let (old, own, drafted) = (text(earlier)?, text(present)?, text(new)?);
+    let merged =
+        diffy::merge(&old, &own, &drafted).ok().or_else(|| course_edits::merge(&old, &own, &drafted))?;
     let line_end = if present.contains(&b'\r') { "\r\n" } else { "\n" };
     Some(merged.replace('\n', line_end).into_bytes())
 }

@@ -6,7 +6,7 @@
 //! - `bench`: runs the lab while it is being written.
 //! - `objects`: what a task's solution has written. `goals`: what the task asks for. `may_change`: its rule.
 //! - `checks` writes the goals into `lab.yaml`, and `page` into the instructions. `written_check` is one entry there.
-//! - `edits`: merges a new draft with the author's edits.
+//! - `edits`: merges a new draft with the author's edits. `course_edits` does that for `course.yaml`.
 //! - [`workshop`]: a course from lessons in Markdown instead. [`scenario`]: a lab from a killercoda or Katacoda scenario.
 //!   `markup` reads the pages of both.
 //! - [`template`]: a lab or a course that starts from an example instead. `folder_name`: the names that they can have.
@@ -18,6 +18,7 @@ mod assignment;
 mod bench;
 mod checks;
 mod cluster;
+mod course_edits;
 mod edits;
 mod folder_name;
 mod goals;

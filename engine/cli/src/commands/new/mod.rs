@@ -28,7 +28,7 @@ use template::fill;
 
 use super::course_file::{Withheld, add_to_course};
 use super::draft::{self, DraftArguments};
-use super::schema::nearest;
+use super::schema::{nearest, schema};
 use crate::arguments::Global;
 use crate::demonstration::Stage;
 
@@ -158,7 +158,11 @@ pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Out
     if place.is_some_and(|place| place.session.is_some()) {
         screen.print_prose(withheld.explain());
     }
-    screen.print_prose(text!("Run labkit schema to generate the schemas for autocompletion in your editor."));
+    if schema("lab", &folder.join("lab.yaml")).is_none() {
+        screen.print_prose(text!(
+            "Run labkit schema to generate the schemas for autocompletion in your editor."
+        ));
+    }
     Ok(Exit::Passed)
 }
 

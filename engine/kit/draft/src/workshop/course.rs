@@ -9,38 +9,45 @@ use serde_json::{Value, json};
 
 use super::outline::Group;
 use super::report::LessonReport;
-use super::source::{folder_of, is_index, name_of, stem_of};
+use super::source::{folder_of, is_index, stem_of};
+use crate::is_name;
 use crate::names::slug;
+
+/// The name of each lesson, by the path of its page.
+pub type Names = BTreeMap<String, String>;
 
 /// Maximum length of a name before a digest is added.
 const NAME_LENGTH_MAX: usize = 48;
 const DIGESTS: u64 = 1 << 16;
 
-/// Returns the name for each page. Students' work is stored under it, so it does not depend on the order.
-pub(super) fn names<'a>(pages: &[&'a str]) -> BTreeMap<&'a str, String> {
-    let mut by_name: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-    for page in pages {
-        by_name.entry(name_from(own_part(page))).or_default().push(page);
+/// Returns the name of each page. Students' work is stored under it, so a page keeps its `earlier` name.
+pub(super) fn names(pages: &[&str], earlier: &Names) -> Names {
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for name in pages.iter().flat_map(|page| candidates(page)) {
+        *counts.entry(name).or_default() += 1;
     }
-    let mut names: BTreeMap<&str, String> = BTreeMap::new();
-    for (name, pages) in &by_name {
-        for page in pages {
-            let folder = if is_index(page) { folder_of(folder_of(page)) } else { folder_of(page) };
-            let longer = name_from(&format!("{} {}", name_of(folder), own_part(page)));
-            let is_free = !by_name.contains_key(&longer) && names.values().all(|other| *other != longer);
-            let name = match pages.len() {
-                1 if name != "lesson" => name.clone(),
-                _ if is_free => longer,
-                _ => format!("{name}-{:04x}", fnv1a(page.as_bytes()) % DIGESTS),
-            };
-            names.insert(page, name);
-        }
+    let mut names = Names::new();
+    for page in pages {
+        let is_free = |name: &String| counts[name] == 1 && earlier.values().all(|taken| taken != name);
+        let kept = earlier.get(*page).filter(|name| is_name(name)).cloned();
+        let name = kept.or_else(|| candidates(page).into_iter().find(is_free));
+        let with_digest = || format!("{}-{:04x}", name_from(stem_of(page)), fnv1a(page.as_bytes()) % DIGESTS);
+        names.insert((*page).to_owned(), name.unwrap_or_else(with_digest));
     }
     names
 }
 
-fn own_part(page: &str) -> &str {
-    if is_index(page) { name_of(folder_of(page)) } else { stem_of(page) }
+/// The name of a page alone, and then with more and more of its folders.
+fn candidates(page: &str) -> Vec<String> {
+    let mut parts: Vec<&str> = folder_of(page).split('/').collect();
+    parts.extend((!is_index(page)).then(|| stem_of(page)));
+    parts.dedup();
+    let mut names: Vec<String> =
+        (0..parts.len()).rev().map(|start| name_from(&parts[start..].join(" "))).collect();
+    names.dedup();
+    // A name in another script has no letter for it.
+    names.retain(|name| name != "lesson");
+    names
 }
 
 /// A number alone would be taken for the number of a lab.
@@ -67,7 +74,9 @@ pub(super) fn file(
         let number = sessions.len() + 1;
         let title = match (&group.title, &lessons[..]) {
             (_, []) => continue,
-            (Some(title), _) | (None, [LessonReport { title, .. }]) => title.clone(),
+            (Some(title), _) => title.clone(),
+            (None, _) if number == 1 && groups.len() == 1 => text!("Lessons").in_language(language),
+            (None, [only]) => only.title.clone(),
             (None, _) if number == 1 => text!("Lessons").in_language(language),
             (None, _) => text!("More lessons").in_language(language),
         };

@@ -6,7 +6,7 @@ use labkit_replay::Forks;
 use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 
-use super::course;
+use super::course::{self, Names};
 use super::goals::{self, Task};
 use super::lab::Definition;
 use super::lesson::{Lesson, Variables};
@@ -32,8 +32,7 @@ pub struct Workshop<'a> {
     outline: Outline,
     home: Option<Lesson>,
     lessons: Vec<Lesson>,
-    /// The name of each lesson, by its path.
-    names: BTreeMap<String, String>,
+    names: Names,
     language: Language,
 }
 
@@ -60,8 +59,8 @@ struct Imported {
 }
 
 impl<'a> Workshop<'a> {
-    /// Reads all lessons of a folder.
-    pub fn read(source: &'a Source<'a>) -> Result<Workshop<'a>, Text> {
+    /// Reads all lessons of a folder. `earlier` are the names that the last import has given them.
+    pub fn read(source: &'a Source<'a>, earlier: &Names) -> Result<Workshop<'a>, Text> {
         let count = source.paths.iter().filter(|path| super::source::is_page(path)).count();
         if count > PAGES_MAX {
             return Err(text!(
@@ -89,7 +88,7 @@ impl<'a> Workshop<'a> {
             return Err(text!("the folder has no lesson in Markdown"));
         }
         let paths: Vec<&str> = lessons.iter().map(|lesson| lesson.path.as_str()).collect();
-        let names = course::names(&paths).into_iter().map(|(path, name)| (path.to_owned(), name)).collect();
+        let names = course::names(&paths, earlier);
         Ok(Workshop { source, outline, home, language: language_of(&lessons), lessons, names })
     }
 
@@ -264,7 +263,8 @@ fn read_lesson(source: &Source<'_>, variables: &Variables, path: &str) -> Result
 
 /// Korean lessons have many English words, so a tenth of the letters is enough.
 fn language_of(lessons: &[Lesson]) -> Language {
-    let texts = lessons.iter().flat_map(|lesson| &lesson.pieces).filter_map(super::lesson::Piece::text);
+    let prose = lessons.iter().flat_map(|lesson| &lesson.pieces).filter_map(super::lesson::Piece::text);
+    let texts = prose.chain(lessons.iter().map(|lesson| lesson.title.as_str()));
     let letters = texts.flat_map(str::chars).filter(|letter| letter.is_alphabetic());
     let (korean, all) = letters.fold((0, 0), |(korean, all), letter| {
         (korean + usize::from(('가'..='힣').contains(&letter)), all + 1)

@@ -23,6 +23,7 @@ mod source;
 mod tests;
 mod trial;
 
+pub use course::Names;
 pub use import::{Output, Workshop};
 pub use report::{Finding, LessonReport};
 pub use source::{FILES_MAX, Source};

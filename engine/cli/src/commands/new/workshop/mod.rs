@@ -50,7 +50,8 @@ pub(super) fn import_course(screen: &Screen, name: &str, dir: Option<&Path>, fro
     refuse_folder_inside(&folder, &root)?;
     let files = FolderFiles::new(&root);
     let source = source_at(&root, &files)?;
-    let workshop = Workshop::read(&source).map_err(Failure::usage)?;
+    let names = record.as_ref().map(|record| record.names.clone()).unwrap_or_default();
+    let workshop = Workshop::read(&source, &names).map_err(Failure::usage)?;
     let id = record.as_ref().and_then(|record| record.id.clone()).unwrap_or_else(|| course::new_id(name));
     let progress = Progress::of_steps(screen, workshop.lesson_count() as u64).without_thread();
     progress.set_message(text!("trying the lessons in the simulation"));

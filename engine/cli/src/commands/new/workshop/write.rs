@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::Files as _;
 use labkit_draft::template::schema_line;
-use labkit_draft::workshop::Output;
+use labkit_draft::workshop::{Names, Output};
 use labkit_draft::{LabFiles, Update};
 use labkit_files::{Files, OutputFolder, replace_files};
 use labkit_local::course_files::FolderFiles;
@@ -24,10 +24,11 @@ pub(super) const RECORD: &str = ".labkit-import.json";
 const COPIES: &str = ".labkit-import-files";
 
 /// What the last import has written.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(super) struct Record {
     /// The id of a course. A lab has none.
     pub id: Option<String>,
+    pub names: Names,
     /// The texts that the author's edits are relative to, by their folders and their names.
     pub merged: BTreeMap<String, BTreeMap<String, String>>,
 }
@@ -54,7 +55,12 @@ impl Record {
 impl Target<'_> {
     /// Writes the output with the files that it copies from `source`, and the `others`. Returns a warning for each file whose
     /// edits are in the way.
-    pub fn write(self, output: &Output, source: &FolderFiles, others: Files) -> Result<Vec<Text>, Failure> {
+    pub fn write(
+        mut self,
+        output: &Output,
+        source: &FolderFiles,
+        others: Files,
+    ) -> Result<Vec<Text>, Failure> {
         let mut merged: BTreeMap<String, LabFiles> = BTreeMap::new();
         let mut copies = Files::new();
         for (path, content) in &output.files {
@@ -76,6 +82,9 @@ impl Target<'_> {
                 source.read(original).map_err(|error| cannot_read(Path::new(original), &error))?,
             );
         }
+        self.record
+            .names
+            .extend(output.lessons.iter().map(|lesson| (lesson.file.clone(), lesson.name.clone())));
         let mut warnings = self.merge(merged, others)?;
         let kept =
             OutputFolder::new(self.folder, COPIES).write_around_conflicts(&copies).map_err(folder_failure)?;
@@ -97,7 +106,7 @@ impl Target<'_> {
     fn merge(&self, drafts: BTreeMap<String, LabFiles>, mut new: Files) -> Result<Vec<Text>, Failure> {
         let mut warnings = Vec::new();
         let mut old = Files::new();
-        let mut record = Record { id: self.record.id.clone(), merged: BTreeMap::new() };
+        let mut record = Record { merged: BTreeMap::new(), ..self.record.clone() };
         for folder in drafts.keys().chain(self.record.merged.keys()).collect::<BTreeSet<_>>() {
             let inside = |name: &str| Path::new(folder).join(name);
             let earlier = self.record.merged.get(folder).into_iter().flatten();

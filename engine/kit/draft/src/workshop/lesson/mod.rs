@@ -153,7 +153,7 @@ impl Piece {
     }
 
     pub fn text(&self) -> Option<&str> {
-        if let Piece::Text { text, .. } = self { Some(text) } else { None }
+        if let Piece::Text { text, .. } | Piece::Heading { text, .. } = self { Some(text) } else { None }
     }
 }
 

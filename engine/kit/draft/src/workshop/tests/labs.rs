@@ -8,7 +8,7 @@ const MEMO: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: memo}\ndat
 
 fn import(texts: &[(&str, &str)]) -> Output {
     let files = files(texts);
-    Workshop::read(&source(&files)).unwrap().course("id", "tea", Forks::ONE)
+    Workshop::read(&source(&files), &Default::default()).unwrap().course("id", "tea", Forks::ONE)
 }
 
 fn text<'a>(output: &'a Output, path: &str) -> &'a str {

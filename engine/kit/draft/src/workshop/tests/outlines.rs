@@ -63,9 +63,11 @@ fn names_of_files_are_sorted_by_their_numbers() {
 #[test]
 fn lessons_get_different_names_that_are_no_numbers() {
     let pages = ["01/README.md", "a/hints.md", "b/hints.md", "Pod Basics.md", "노드.md", "서비스.md"];
-    let names = names(&pages);
+    let first = names(&pages[..2], &Default::default());
+    assert_eq!(names(&pages, &first)["a/hints.md"], "hints");
+    let names = names(&pages, &Default::default());
     assert_eq!(
-        pages[..4].iter().map(|page| &names[page]).collect::<Vec<_>>(),
+        pages[..4].iter().map(|page| &names[*page]).collect::<Vec<_>>(),
         ["lesson-01", "a-hints", "b-hints", "pod-basics"]
     );
     assert!(
@@ -78,5 +80,11 @@ fn lessons_get_different_names_that_are_no_numbers() {
 fn a_thousand_pages_are_refused_before_any_is_read() {
     let files = files(&[]);
     let source = Source { paths: (0..1000).map(|number| format!("{number}.md")).collect(), ..source(&files) };
-    assert!(Workshop::read(&source).err().unwrap().en.contains("1000 pages, and a course can have 500"));
+    assert!(
+        Workshop::read(&source, &Default::default())
+            .err()
+            .unwrap()
+            .en
+            .contains("1000 pages, and a course can have 500")
+    );
 }

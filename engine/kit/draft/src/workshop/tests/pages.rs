@@ -6,7 +6,8 @@ use crate::workshop::{Output, Workshop};
 /// Imports pages without commands, and returns that of the lesson `a`.
 fn import(texts: &[(&str, &str)]) -> (String, Output) {
     let files = files(texts);
-    let output = Workshop::read(&source(&files)).unwrap().course("id", "tea", Forks::ONE);
+    let output =
+        Workshop::read(&source(&files), &Default::default()).unwrap().course("id", "tea", Forks::ONE);
     let (_, page) = output.files.iter().find(|(path, _)| path.starts_with("lessons/a/README")).unwrap();
     (String::from_utf8(page.clone()).unwrap(), output)
 }
