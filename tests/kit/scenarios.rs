@@ -87,7 +87,7 @@ fn the_text_of_a_scenario_stays_text() {
     check_page("<script>alert(1)</script>", "&lt;script>alert(1)&lt;/script>");
     check_page("A <pod> is <b onclick=\"a()\">new</b><!-- b\nc -->", "A &lt;pod> is <b>new</b>");
     check_page("`<details>` folds", "`<details>` folds");
-    check_page("[a](javascript:b()) [c](https://c.example)", "a [c](https://c.example)");
+    check_page("[a](javascript:b()) [c](https://c.example)", "\\[a](javascript:b()) [c](https://c.example)");
 
     let mut titled = one_step();
     titled["title"] = "{{a}} ${b} <c>".into();

@@ -16,10 +16,11 @@ use labkit_screen::{Failure, Screen};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
-use super::input::{BookInput, WrittenBook};
+use super::input::{BookInput, WrittenBook, command_line};
 use super::runs::{Patience, grade_solutions};
 use super::source::BookSource;
 use super::{BookArguments, earlier, module};
+use crate::arguments::Global;
 use crate::cache;
 use crate::commands::grade::INTERRUPTED;
 use crate::progress_bar::Progress;
@@ -133,6 +134,21 @@ pub(super) fn hold_interrupts() -> Result<Arc<AtomicBool>, Failure> {
             .map_err(|error| Failure::failed(text!("cannot listen for signals: {error}")))?;
     }
     Ok(interrupted)
+}
+
+/// For `labkit lint`: fails if the book of an author's course would not build.
+pub fn check(screen: &Screen, global: &Global) -> Result<(), Failure> {
+    let source = BookSource::find(global)?;
+    // labkit's own tests build the book of its course.
+    if source.pages()?.is_none() {
+        return Ok(());
+    }
+    let input = BookInput::load_quietly(&source)?;
+    let for_students = input.for_students(Solutions::AsDeclared)?;
+    for audience in [Audience::Lecturer(input.whole()), Audience::Students(&for_students)] {
+        labkit_book::check(audience, true, &|language| command_line(screen, language)).map_err(failure)?;
+    }
+    Ok(())
 }
 
 pub(super) fn failure(error: BookError) -> Failure {

@@ -2,7 +2,6 @@
 
 mod access;
 mod build;
-mod check;
 mod earlier;
 mod edits;
 mod engine;
@@ -17,7 +16,7 @@ mod socket;
 mod source;
 mod unchanged;
 
-pub use check::check;
+pub use build::check;
 
 use std::io::{self, Read};
 use std::path::PathBuf;

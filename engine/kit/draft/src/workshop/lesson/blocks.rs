@@ -103,19 +103,21 @@ fn collect<'a>(
     let mut index = 0;
     while let Some(line) = lines.get(index) {
         let mut length = 1;
+        let is_comment = line.trim().is_empty() || line.trim_start().starts_with('#');
         match (command_in(line, &snippets), snippets.last_mut()) {
-            (Some(""), _) => {}
+            (Some(start), _) if start.trim().is_empty() => {}
             (Some(start), _) => {
                 let command = whole_command(start, &lines[index + 1..]);
-                length = command.lines().count();
+                length = command.split('\n').count();
                 let role =
                     if start.starts_with('#') { Role::Comment } else { Role::Command { may_fail: false } };
                 snippets.push(snippet(index, &command, role));
             }
             (None, Some(Snippet { text, role: Role::Listing { .. }, .. })) => text.extend(["\n", line]),
-            (None, _) if line.trim().is_empty() || line.trim_start().starts_with('#') => {
-                snippets.push(snippet(index, line.trim(), Role::Comment));
+            (None, Some(Snippet { text, role: Role::Comment, .. })) if is_comment => {
+                text.extend(["\n", line.trim()])
             }
+            (None, _) if is_comment => snippets.push(snippet(index, line.trim(), Role::Comment)),
             (None, _) => snippets.push(snippet(index, line, Role::Listing { names: Vec::new() })),
         }
         index += length;

@@ -45,10 +45,7 @@ pub(in crate::workshop) fn relink(
     let mut replacements = Vec::new();
     for link in Page::parse(markdown).links {
         let target = link.target.to_lowercase();
-        if target.starts_with('#')
-            || target.starts_with("//")
-            || SCHEMES.iter().any(|scheme| target.starts_with(scheme))
-        {
+        if ["#", "//", "data:image/"].iter().chain(&SCHEMES).any(|scheme| target.starts_with(scheme)) {
             continue;
         }
         let is_image =

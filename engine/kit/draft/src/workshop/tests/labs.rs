@@ -24,10 +24,11 @@ fn changes_become_checks_even_if_the_lesson_undoes_them() {
          ## Change\n```yaml\n{black}```\n```\nkubectl apply -f memo.yaml\nkubectl patch cm memo -p '{{\"data\":{{\"tea\":\"green\"}}}}'\n```\n\
          ## Clean up\n```\nkubectl delete -f memo.yaml\nkubectl delete cm memo\n```\n"
     );
-    let output = import(&[("a.md", &page), ("specs/memo.yaml", MEMO)]);
+    let output = import(&[("a.md", &page), ("specs/memo.yaml", MEMO), ("specs/answers.yaml", MEMO)]);
     let report = &output.lessons[0];
     assert_eq!((report.tasks, report.checks, report.failures), (2, 3, 0), "{report:?}");
     assert_eq!(text(&output, "a/files/notes/specs/memo.yaml"), MEMO);
+    assert!(output.files.keys().all(|path| !path.contains("answers")));
     let page = text(&output, "a/README.md");
     for part in [
         "```sh\ncd notes/specs\n# Not needed here: minikube start\n",

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use labkit_api::json::is_terminating;
 use labkit_cluster::node::HOME;
+use labkit_cluster::shell::is_within;
 use labkit_lint::effect::{Effect, is_same, kind_of, written};
 use labkit_live::home;
 use labkit_text::{Language, Text, text};
@@ -55,6 +56,8 @@ pub(super) struct Player<'a> {
     last_command: usize,
     /// Whether a command holds a port in the background.
     has_job: bool,
+    /// The folders that were made for a `cd`, each with the index of that command.
+    made_folders: Vec<(usize, String)>,
 }
 
 impl<'a> Player<'a> {
@@ -79,6 +82,7 @@ impl<'a> Player<'a> {
             index: 0,
             last_command: 0,
             has_job: false,
+            made_folders: Vec::new(),
         }
     }
 
@@ -100,6 +104,11 @@ impl<'a> Player<'a> {
         }
         tokio::time::sleep(ENDING_TIME).await;
         self.observe();
+        for (index, folder) in &self.made_folders {
+            if self.supplies.handed_out.keys().any(|path| is_within(&format!("{HOME}/{path}"), folder)) {
+                self.trial.shown.entry(*index).or_default().retain(|shown| !shown.text.starts_with("mkdir "));
+            }
+        }
         let legacy = Legacy {
             objects: self.state.objects().filter_map(written).collect(),
             files: self.texts_in_home(),
@@ -163,7 +172,9 @@ impl<'a> Player<'a> {
         match command.split_whitespace().collect::<Vec<_>>()[..] {
             // A lab cannot hand out an empty folder.
             ["cd", folder, ..] if folder != "-" && !folder.contains(['$', ';']) => {
-                if self.typist.live().files().is_directory(&resolved(&self.typist, folder)).is_none() {
+                let path = resolved(&self.typist, folder);
+                if self.typist.live().files().is_directory(&path).is_none() {
+                    self.made_folders.push((self.index, path));
                     self.enter_added(self.index, &format!("mkdir -p {folder}")).await;
                 }
                 self.enter(&command).await;

@@ -54,6 +54,27 @@ pub(super) struct Supplied {
     pub rewrites: Vec<(usize, String)>,
 }
 
+/// What a command needs of a folder that it names. Students get no more, because the folder may also have solutions.
+#[derive(Clone, Copy)]
+enum Share {
+    Nothing,
+    Manifests,
+    All,
+}
+
+impl Share {
+    fn of(command: &str, word: &str) -> Share {
+        let words: Vec<&str> = command.split([' ', '=']).collect();
+        let has = |flags: [&str; 2]| flags.iter().any(|flag| words.contains(flag));
+        match words[0] {
+            "k" | "kubectl" if has(["-f", "--filename"]) && !has(["-R", "--recursive"]) => Share::Manifests,
+            "cp" | "helm" | "k" | "kubectl" | "kustomize" => Share::All,
+            program if program == "cd" || word == "." => Share::Nothing,
+            _ => Share::Manifests,
+        }
+    }
+}
+
 impl<'a> Supplies<'a> {
     pub fn new(source: &'a Source<'a>, lesson: &'a Lesson, inherited: &'a Legacy) -> Supplies<'a> {
         let (origins, last_uses, claimed) = Default::default();
@@ -123,7 +144,7 @@ impl<'a> Supplies<'a> {
         if self.source.has(&found) {
             self.hand_out(typist, &target, self.source.read(&found)?);
         } else {
-            self.hand_out_folder(typist, &target, &found, !command.starts_with("cd "));
+            self.hand_out_folder(typist, &target, &found, Share::of(command, word));
         }
         (!is_local).then(|| format!("~/{found}"))
     }
@@ -189,14 +210,20 @@ impl<'a> Supplies<'a> {
         })
     }
 
-    fn hand_out_folder(&mut self, typist: &Typist, target: &str, folder: &str, with_subfolders: bool) {
+    fn hand_out_folder(&mut self, typist: &Typist, target: &str, folder: &str, share: Share) {
         if target != HOME {
             self.origins.insert(target.to_owned(), folder.to_owned());
         }
         let source = self.source;
         let files = source.below(folder).filter(|path| !is_page(path) && !is_picture(path));
-        let mut files: Vec<&str> =
-            files.filter(|path| with_subfolders || folder_of(path) == folder).collect();
+        let is_needed = |path: &&str| match share {
+            Share::Nothing => false,
+            Share::Manifests => {
+                folder_of(path) == folder && ["json", "yaml", "yml"].contains(&ending_of(path).as_str())
+            }
+            Share::All => true,
+        };
+        let mut files: Vec<&str> = files.filter(is_needed).collect();
         files.sort_by_key(|path| path.matches('/').count());
         for path in files.into_iter().take(FOLDER_FILES_MAX) {
             if let Some(content) = source.read(path).filter(|content| content.len() <= NEIGHBOUR_BYTES_MAX) {
