@@ -19,7 +19,7 @@ export const shapeOfWork = (name) => Object.entries(WORK_NAMES).find(([, own]) =
 const isShape = (text) => text !== null && Object.hasOwn(WORK_NAMES, text);
 
 /** Returns the shape that a page states. @param {HTMLElement} place */
-export const shapeOf = ({ dataset: { shape = null } }) => (isShape(shape) ? shape : undefined);
+export const shapeOf = ({ dataset: { shape = "" } }) => (isShape(shape) ? shape : undefined);
 
 /** Returns the shape in the address, or else the reader's last choice, or else that of earlier work. @returns {Promise<Shape>} */
 async function firstShape() {
