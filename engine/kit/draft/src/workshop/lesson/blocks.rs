@@ -73,7 +73,11 @@ pub(super) fn split(code: &Code) -> Vec<Snippet> {
         return of_listing(&code.text);
     }
     if lines.iter().any(|line| without_prompt(line).is_some()) && !first.is_some_and(is_known) {
-        return collect(&lines, |line, _| without_prompt(line));
+        // The shell of a container has the prompt `#`.
+        let opens_shell = lines.iter().any(|line| line.contains(" -it ") || line.contains(" -ti "));
+        return collect(&lines, |line, _| {
+            without_prompt(line).or_else(|| without_weak_prompt(line).filter(|_| opens_shell))
+        });
     }
     if !lines.iter().any(|line| is_known(line.trim()))
         && lines.iter().any(|line| without_weak_prompt(line).is_some())

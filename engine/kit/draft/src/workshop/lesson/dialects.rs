@@ -20,7 +20,10 @@ static SPAN_ALONE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^(\s*)(?:```([^`
 /// Matches the start of a note or a tab of mkdocs: `!!! tip "Title"`.
 static ADMONITION: LazyLock<Regex> =
     LazyLock::new(|| pattern(r#"^(\s*)(?:!!!|\?\?\?\+?|===) +(\w[\w ]*)?(?:"(.*)")?\s*$"#));
-static SPACER: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?i-u)^\s*(?:</?br\s*/?>\s*)+$"));
+
+/// Matches a line of HTML that only styles the author's site.
+static STYLING: LazyLock<Regex> =
+    LazyLock::new(|| pattern(r"(?i)^\s*(?:</?br\s*/?>\s*|<(?:link|meta)\s[^>]*>\s*)+$"));
 
 /// The indentation of the content of a note.
 const NOTE_INDENT: usize = 4;
@@ -41,7 +44,7 @@ pub(super) fn plain_lines(text: &str, first_number: usize) -> Vec<Line> {
         {
             ["```", code.as_str().trim(), "```"].map(|line| format!("{}{line}", &span[1])).into()
         } else {
-            vec![SPACER.replace(&line, "").into_owned()]
+            vec![STYLING.replace(&line, "").into_owned()]
         };
         // An added fence has the number of the line before its code.
         let first = number - usize::from(new.len() == 3);

@@ -18,6 +18,12 @@ fn commands_are_found_behind_any_prompt() {
 }
 
 #[test]
+fn the_lines_in_the_shell_of_a_container_are_commands() {
+    let page = "```\n$ kubectl exec -it web -- sh\n# ls\ntotal 0\n/ # exit\n```\n```\n$ ls\n# ls -l also works\n```\n";
+    assert_eq!(commands(page), ["2: kubectl exec -it web -- sh", "3: ls", "5: exit", "8: ls"]);
+}
+
+#[test]
 fn output_and_files_are_no_commands() {
     let page = "```bash\n# first\nkubectl delete svc web\nservice \"web\" deleted\ntrue\n\nkubectl get svc\n```\n\
                 ```\napiVersion: v1\nkind: Pod\n```\n```sh\n#!/bin/sh\nls\n```\n```\n  % Total    % Received\n```\n";

@@ -48,7 +48,7 @@ fn links_lead_to_lessons_and_to_copies() {
 
 #[test]
 fn a_tag_shows_the_file_that_it_names() {
-    let text = "Title\n=====\n{{% alert %}}\n{{< readfile file=\"/pod.yaml\" >}}\n{{% /alert %}}\n";
+    let text = "<link rel='stylesheet' href='a.css'/>\n\nTitle\n=====\n{{% alert %}}\n{{< readfile file=\"/pod.yaml\" >}}\n{{% /alert %}}\n";
     let (page, _) = import(&[("a.md", text), ("pod.yaml", "kind: Pod\n")]);
     assert!(page.starts_with("# Title\n\n```yaml\nkind: Pod\n```\n\n<!--"), "{page}");
 }
