@@ -80,9 +80,11 @@ impl Walk {
         }
         tokio::time::sleep(2 * COMMAND_TIMEOUT).await;
         let session = self.session();
-        let mut failed = session.check().await.failed();
-        failed.retain(|check| check.split('/').next() == Some(&session.task().id));
-        failed
+        let report = session.check().await;
+        // In a live lab, a check that has not passed is still open, and not failed.
+        let open =
+            report.checks().filter(|(task, check)| *task == session.task().id && !check.verdict.is_good());
+        open.map(|(task, check)| check.qualified_id(task)).collect()
     }
 
     /// Enters the commands of each task, and opens the next one.
