@@ -79,7 +79,9 @@ fn merge(earlier: &[u8], present: &[u8], new: &[u8]) -> Option<Vec<u8>> {
         return Some(merged);
     }
     let text = |bytes: &[u8]| decode("", bytes).ok();
-    let (old, own, drafted) = (text(earlier)?, text(present)?, text(new)?);
+    let old = text(earlier)?;
+    let own = text(present)?;
+    let drafted = text(new)?;
     let merged =
         diffy::merge(&old, &own, &drafted).ok().or_else(|| course_edits::merge(&old, &own, &drafted))?;
     let line_end = if present.contains(&b'\r') { "\r\n" } else { "\n" };

@@ -42,13 +42,13 @@ pub(super) struct Definition<'a> {
 }
 
 impl Definition<'_> {
-    /// Drops the checks that fail for a reader or for the solution. Returns the files of the lab, or none if no check is
-    /// left. `page` writes the instructions for some tasks, with the files that they link to.
+    /// Drops the checks that fail for a reader or for the solution. Returns the files of the lab, or none if it had no
+    /// task. Fails if no check is left. `page` writes the instructions for some tasks, with the files that they link to.
     pub fn verified(&mut self, page: impl Fn(&[Task]) -> LabFiles) -> Result<LabFiles, Text> {
+        if self.tasks.is_empty() {
+            return Ok(LabFiles::new());
+        }
         for _ in 0..ROUNDS_MAX {
-            if self.tasks.is_empty() {
-                return Ok(LabFiles::new());
-            }
             let files = self.files();
             let whole = files.clone().into_iter().chain(page(&self.tasks)).collect();
             let failed = match load(whole) {
@@ -65,6 +65,9 @@ impl Definition<'_> {
                 task.goals.retain(|goal| !failed.contains(&format!("{}/{}", task.id, goal.id)));
             }
             self.tasks.retain(|task| !task.goals.is_empty());
+            if self.tasks.is_empty() {
+                break;
+            }
         }
         Err(text!("its commands have other results in each run"))
     }

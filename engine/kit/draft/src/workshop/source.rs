@@ -74,8 +74,8 @@ impl Source<'_> {
             path.split('/').zip(page.split('/')).take_while(|(one, other)| one == other).count()
         };
         let greatest = fitting.iter().map(nearness).max()?;
-        let mut nearest = fitting.iter().filter(|path| nearness(path) == greatest);
-        nearest.next().filter(|_| nearest.next().is_none()).cloned()
+        let nearest: Vec<&String> = fitting.iter().filter(|path| nearness(path) == greatest).collect();
+        if let [only] = nearest[..] { Some(only.clone()) } else { None }
     }
 
     /// Finds the page that a link of a built site leads to, such as `../pods/` or `pods.html`.

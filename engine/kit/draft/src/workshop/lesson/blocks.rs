@@ -207,7 +207,8 @@ pub(super) fn run_twins_once(lesson: &mut Lesson) {
         let commands = |block: &std::ops::Range<usize>| -> Vec<usize> {
             block.clone().filter(|index| lesson.snippets[*index].is_command()).collect()
         };
-        let (shown, copied) = (commands(transcript), commands(copy));
+        let shown = commands(transcript);
+        let copied = commands(copy);
         let are_twins = shown.len() == copied.len()
             && shown
                 .iter()
@@ -231,7 +232,8 @@ pub(super) fn skip_usage_lines(lesson: &mut Lesson) {
     let commands: Vec<usize> =
         (0..lesson.snippets.len()).filter(|index| lesson.snippets[*index].is_command()).collect();
     for [usage, example] in commands.array_windows() {
-        let (form, example) = (&lesson.snippets[*usage], &lesson.snippets[*example]);
+        let form = &lesson.snippets[*usage];
+        let example = &lesson.snippets[*example];
         let start = placeholders(head(&form.text)).next().map(|placeholder| &form.text[..placeholder.start]);
         if start.is_some_and(|start| example.text.starts_with(start))
             && form.section == example.section
@@ -244,7 +246,8 @@ pub(super) fn skip_usage_lines(lesson: &mut Lesson) {
 
 fn is_twin(shown: &Snippet, copied: &Snippet) -> bool {
     let words = |snippet: &'_ Snippet| snippet.text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
-    let (one, other) = (words(shown), words(copied));
+    let one = words(shown);
+    let other = words(copied);
     shown.section == copied.section
         && (one == other || (has_placeholder(&copied.text) && one.first() == other.first()))
 }

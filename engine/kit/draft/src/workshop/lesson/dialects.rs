@@ -120,7 +120,8 @@ fn with_marked_blocks(lines: Vec<Line>) -> Vec<Line> {
     let mut marked: Vec<Vec<Line>> = lines.iter().map(|line| vec![line.clone()]).collect();
     for (event, range) in Parser::new_ext(&text, MARKDOWN_OPTIONS).into_offset_iter() {
         let Event::Start(tag) = event else { continue };
-        let (first, last) = (index_at(range.start), index_at(range.end.saturating_sub(1)));
+        let first = index_at(range.start);
+        let last = index_at(range.end.saturating_sub(1));
         let (number, line) = &lines[first];
         match tag {
             Tag::Heading { level, .. } if last == first + 1 && !line.starts_with([' ', '>', '`']) => {

@@ -49,6 +49,14 @@ fn changes_become_checks_even_if_the_lesson_undoes_them() {
 }
 
 #[test]
+fn a_lesson_whose_checks_all_depend_on_chance_says_so() {
+    let page = "```\nkubectl create configmap memo-$RANDOM\n```\n";
+    let report = &import(&[("a.md", page)]).lessons[0];
+    assert_eq!((report.tasks, report.failures, report.causes.len()), (0, 0, 1), "{report:?}");
+    assert!(report.causes[0].text.en.contains("other results in each run"), "{report:?}");
+}
+
+#[test]
 fn names_are_filled_in_only_if_one_object_fits() {
     let page = "```\nkubectl create deployment web --image=nginx\nkubectl exec -it <pod-name> -- sh\nls /\n\
                 kubectl delete pod web-5d9c7b6f4-x2x9k\nkubectl port-forward deploy/web 8080:80\ncurl localhost:8080\n\

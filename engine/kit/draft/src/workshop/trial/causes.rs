@@ -44,7 +44,8 @@ impl Causes {
         if let Some(unknown) = UNKNOWN_KIND.captures(error)
             && labkit_notation::objects::built_in_kind(&unknown[1]).is_some()
         {
-            let (kind, version) = (&unknown[1], &unknown[2]);
+            let kind = &unknown[1];
+            let version = &unknown[2];
             self.add(
                 snippet.line,
                 Some(&unknown[0]),

@@ -121,7 +121,8 @@ impl Names {
 
 impl<'a> Filler<'a> {
     fn placeholder(&mut self, range: Range<usize>) -> Option<Replacement> {
-        let (before, after) = (&self.command[..range.start], &self.command[range.end..]);
+        let before = &self.command[..range.start];
+        let after = &self.command[range.end..];
         let stem = before.rsplit([' ', '/', '=']).next().unwrap_or_default();
         // As in `web-<hash>-<id>`.
         if let Some(name) = stem.strip_suffix('-') {
@@ -241,7 +242,9 @@ impl<'a> Filler<'a> {
     }
 
     fn field(&mut self, variable: &str, object: &Value, path: &str) -> String {
-        let (kind, name, namespace) = (kind_of(object).to_lowercase(), object.name(), self.flag_for(object));
+        let kind = kind_of(object).to_lowercase();
+        let name = object.name();
+        let namespace = self.flag_for(object);
         self.assign(variable, &format!("kubectl get {kind} {name}{namespace} -o jsonpath='{{{path}}}'"))
     }
 

@@ -69,16 +69,15 @@ impl<'a> Player<'a> {
         typist: Typist,
     ) -> Player<'a> {
         let supplies = Supplies::new(source, lesson, inherited);
-        let (names, state, trial) = Default::default();
         Player {
             source,
             lesson,
             language,
             typist,
             supplies,
-            names,
-            state,
-            trial,
+            names: Names::default(),
+            state: State::default(),
+            trial: Trial::default(),
             index: 0,
             last_command: 0,
             has_job: false,

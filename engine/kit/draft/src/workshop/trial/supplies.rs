@@ -77,8 +77,15 @@ impl Share {
 
 impl<'a> Supplies<'a> {
     pub fn new(source: &'a Source<'a>, lesson: &'a Lesson, inherited: &'a Legacy) -> Supplies<'a> {
-        let (origins, last_uses, claimed) = Default::default();
-        Supplies { source, lesson, inherited, handed_out: LabFiles::new(), origins, last_uses, claimed }
+        Supplies {
+            source,
+            lesson,
+            inherited,
+            handed_out: LabFiles::new(),
+            origins: BTreeMap::new(),
+            last_uses: BTreeMap::new(),
+            claimed: BTreeSet::new(),
+        }
     }
 
     /// Hands out what the command with this index needs.
