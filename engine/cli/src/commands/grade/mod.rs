@@ -5,6 +5,7 @@ mod host;
 mod keep;
 mod replayer;
 
+use std::os::fd::AsFd;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -20,6 +21,7 @@ use labkit_local::storage::files::check_release;
 use labkit_reports::report::gradescope_without_replay;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::{Text, text};
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use crate::arguments::Global;
 use crate::{course, real_cluster};
@@ -86,7 +88,7 @@ fn grade(
     options.stamped_files().iter().try_for_each(|file| check_release(file))?;
     real_cluster::prepare(&options.clusters)?;
     if arguments.for_wall {
-        end_with_parent();
+        end_with_server()?;
     }
     let _lock = lock_gradebook(options)?;
     let host = GradeHost { screen, global, arguments, interrupted: &interrupted };
@@ -126,9 +128,16 @@ fn grade(
 
 /// Makes Linux kill this process when the class server ends. That is safe, because each file is replaced atomically. On
 /// other systems, or if the call fails, the run finishes.
-fn end_with_parent() {
+fn end_with_server() -> Result<(), Failure> {
     #[cfg(target_os = "linux")]
     let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL);
+    // No signal comes from a server that has ended already. Its end of the pipe is closed then.
+    let stdout = std::io::stdout();
+    let mut pipe = [PollFd::new(stdout.as_fd(), PollFlags::empty())];
+    match poll(&mut pipe, PollTimeout::ZERO) {
+        Ok(1) => Err(Failure::failed(text!("interrupted"))),
+        _ => Ok(()),
+    }
 }
 
 /// Prints the Job for a lab, or for the whole course.
