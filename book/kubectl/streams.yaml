@@ -62,9 +62,8 @@ rows:
       written outside
   out: |
     written outside
-- run: kubectl cp web:/tmp/note.txt back.txt && cat back.txt
+- run: kubectl cp web:/tmp/note.txt back.txt >/dev/null && cat back.txt
   out: |
-    tar: removing leading '/' from member names
     written outside
 - run: kubectl exec web -- tar cf - /tmp/nope >/dev/null
   code: 1

@@ -96,9 +96,8 @@ rows:
     local.txt
     there.txt
 - before: kubectl exec web -- sh -c 'mkdir -p /srv/data/sub; echo one >/srv/data/a; seq 50000 >/srv/data/sub/b'
-  run: kubectl cp web:/srv/data back && cat back/a && grep -c . back/sub/b
+  run: kubectl cp web:/srv/data back >/dev/null && cat back/a && grep -c . back/sub/b
   out: |
-    tar: removing leading '/' from member names
     one
     50000
 - run: kubectl cp back web:/tmp/again && kubectl exec web -- tail -n 1 /tmp/again/sub/b

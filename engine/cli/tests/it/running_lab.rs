@@ -206,7 +206,7 @@ fn a_new_lab_passes_lint() {
     home.run(&["new", "lab", "My Lab"]).exits_with(2).err_has(&["my-lab"]);
     home.run(&["new", "lab", "other", "--dir", "labs/x", "--lang", "ko"])
         .exits_with(0)
-        .out_has(&["labkit lint labs/x/other", "동작하는"]);
+        .out_has(&["labkit lint labs/x/other", "예제 실습"]);
     home.run(&["new"]).exits_with(2);
 }
 

@@ -97,7 +97,7 @@ mkdir -p site/empty site/css && echo one > site/index.html && echo two > site/cs
 kubectl cp site web:/tmp
 kubectl cp site/index.html default/two:/tmp/page.html --no-preserve
 kubectl exec web -- find /tmp/site
-kubectl cp web:/tmp/site back && find back | sort && cat back/css/a.css
+kubectl cp web:tmp/site back && find back | sort && cat back/css/a.css
 kubectl cp two:tmp/page.html page.html -c app && cat page.html
 kubectl cp missing web:/tmp
 differs "the real kubectl can miss the failure of tar" kubectl cp web:/missing back
