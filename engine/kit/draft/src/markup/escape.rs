@@ -105,10 +105,11 @@ fn without_active_html(source: &str) -> String {
             _ => continue,
         }
         let html = &source[range.clone()];
-        // killercoda's pages use this for spacing.
-        let is_spacer = event == Event::Start(Tag::HtmlBlock) && html.trim() == "<br>";
+        // killercoda's pages use `<br>` for spacing.
+        let is_layout =
+            event == Event::Start(Tag::HtmlBlock) && (html.trim() == "<br>" || html.starts_with("<style"));
         let harmless =
-            if is_spacer { String::new() } else { TAG.replace_all(html, harmless_tag).into_owned() };
+            if is_layout { String::new() } else { TAG.replace_all(html, harmless_tag).into_owned() };
         replacements.push((range, harmless));
     }
     replaced(source, replacements)

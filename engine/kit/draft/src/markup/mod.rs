@@ -1,8 +1,9 @@
 //! Reads the Markdown that was written for other sites, and makes it harmless. Scenarios and workshops share it.
 //!
 //! - `scan`: finds the code blocks, the comments and the collapsed sections. `code`: a code block.
-//! - `escape`: keeps text from being taken for HTML or a directive.
+//! - `escape`: keeps text from being taken for HTML or a directive. `addresses`: makes links.
 
+pub(crate) mod addresses;
 pub(crate) mod code;
 pub(crate) mod escape;
 pub(crate) mod scan;

@@ -40,7 +40,7 @@ pub(super) struct Goal {
     /// The verb of the check, with its time window.
     pub check: Value,
     /// The index of the step that achieves it.
-    step: usize,
+    pub step: usize,
     /// The object as it was written, and the fields that the check wants. A goal that counts changes has none.
     state: Option<(Value, Value)>,
 }

@@ -196,7 +196,8 @@ impl<'a> Workshop<'a> {
         let tasks =
             if trial.causes.failures > trial.successes { Vec::new() } else { goals::tasks(lesson, &trial) };
         let mut lab = Definition { name, language: self.language, lesson, trial: &trial, inherited, tasks };
-        let verified = lab.verified(|tasks| self.page_for_test(lesson, &trial, tasks));
+        let mut dropped = Vec::new();
+        let verified = lab.verified(|tasks| self.page_for_test(lesson, &trial, tasks), &mut dropped);
         let mut files = verified.unwrap_or_else(|problem| {
             refusal = Some(text!("the lab cannot be written: {problem}"));
             LabFiles::new()
@@ -229,7 +230,7 @@ impl<'a> Workshop<'a> {
                 .into_iter()
                 .chain(trial.causes.findings.clone())
                 .collect(),
-            notes: [lesson.notes.clone(), goals::stalled_workloads(&trial), notes].concat(),
+            notes: [lesson.notes.clone(), goals::stalled_workloads(&trial), dropped, notes].concat(),
             stand_ins: stand_ins.into_iter().collect(),
             continues: None,
         };

@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use super::goals::{Task, is_of_helm};
 use super::lab_yaml::{first_message, load, with_setup};
 use super::lesson::Lesson;
+use super::report::Finding;
 use super::trial::{Disturbed, Legacy, Step, Trial};
 use crate::LabFiles;
 
@@ -44,7 +45,12 @@ pub(super) struct Definition<'a> {
 impl Definition<'_> {
     /// Drops the checks that fail for a reader or for the solution. Returns the files of the lab, or none if it had no
     /// task. Fails if no check is left. `page` writes the instructions for some tasks, with the files that they link to.
-    pub fn verified(&mut self, page: impl Fn(&[Task]) -> LabFiles) -> Result<LabFiles, Text> {
+    /// `dropped` gets a note for each check.
+    pub fn verified(
+        &mut self,
+        page: impl Fn(&[Task]) -> LabFiles,
+        dropped: &mut Vec<Finding>,
+    ) -> Result<LabFiles, Text> {
         if self.tasks.is_empty() {
             return Ok(LabFiles::new());
         }
@@ -62,7 +68,15 @@ impl Definition<'_> {
                 return Ok(files);
             }
             for task in &mut self.tasks {
-                task.goals.retain(|goal| !failed.contains(&format!("{}/{}", task.id, goal.id)));
+                for goal in
+                    task.goals.extract_if(.., |goal| failed.contains(&format!("{}/{}", task.id, goal.id)))
+                {
+                    let text = text!(
+                        "the check `{title}` is left out, because it fails in a second run",
+                        title = goal.title
+                    );
+                    dropped.push(Finding { line: self.trial.steps[goal.step].line, text });
+                }
             }
             self.tasks.retain(|task| !task.goals.is_empty());
             if self.tasks.is_empty() {

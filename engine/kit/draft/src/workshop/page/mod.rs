@@ -13,7 +13,7 @@ use regex::{Captures, Regex};
 use super::goals::Task;
 use super::lesson::{Lesson, Piece};
 use super::trial::Trial;
-use crate::markup::{escape, pattern};
+use crate::markup::{addresses, escape, pattern};
 
 /// Stands for labkit's own markup while the author's is escaped. Unicode keeps it for private use.
 const MARK: char = '\u{e000}';
@@ -134,6 +134,6 @@ impl Writer {
         let markup = |mark: &Captures<'_>| {
             mark[1].parse().ok().and_then(|index: usize| self.marks.get(index)).cloned().unwrap_or_default()
         };
-        MARKED.replace_all(&escape::markdown(&self.markdown), markup).into_owned()
+        MARKED.replace_all(&escape::markdown(&addresses::linked(&self.markdown)), markup).into_owned()
     }
 }

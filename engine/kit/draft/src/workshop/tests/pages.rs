@@ -47,6 +47,17 @@ fn links_lead_to_lessons_and_to_copies() {
 }
 
 #[test]
+fn an_address_becomes_a_link_and_a_style_is_left_out() {
+    let text = "# A\n\n<style>\np {}\n</style>\n\nSee https://k8s.io/a_b. https://k8s.io에서 `https://c.io` [d](https://d.io)\n";
+    let (page, _) = import(&[("a.md", text)]);
+    assert!(
+        page.contains("See <https://k8s.io/a_b>. <https://k8s.io>에서 `https://c.io` [d](https://d.io)"),
+        "{page}"
+    );
+    assert!(!page.contains("style"), "{page}");
+}
+
+#[test]
 fn a_tag_shows_the_file_that_it_names() {
     let text = "<link rel='stylesheet' href='a.css'/>\n\nTitle\n=====\n{{% alert %}}\n{{< readfile file=\"/pod.yaml\" >}}\n{{% /alert %}}\n";
     let (page, _) = import(&[("a.md", text), ("pod.yaml", "kind: Pod\n")]);
