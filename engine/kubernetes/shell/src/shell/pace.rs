@@ -11,8 +11,6 @@ use crate::context::ProcessContext;
 /// Initial duration of a step. Every thousand steps add this much again, up to [`STEP_MAX`].
 const STEP: Duration = Duration::from_millis(1);
 const STEP_MAX: Duration = Duration::from_millis(100);
-/// Steps that take less time than this, such as the requests of a load generator, are slowed down in the same way.
-const SHORT: Duration = Duration::from_millis(20);
 
 /// Counts the steps of a shell and its subshells: iterations, function calls, scripts and new processes.
 #[derive(Debug, Clone)]
@@ -27,7 +25,7 @@ pub(super) struct Pace {
 #[derive(Debug, Default)]
 struct Steps {
     last: Option<Instant>,
-    /// Number of steps that took no time themselves, or less than [`SHORT`].
+    /// Number of steps that took no time themselves.
     count: u32,
     /// Number of steps without a delay since time has last passed.
     instant: u32,
@@ -44,21 +42,20 @@ impl Pace {
         self.steps.lock().instant = 0;
     }
 
-    /// Waits if the previous step has taken no time, or if a thousand steps have taken little.
+    /// Waits if the previous step was less than [`STEP`] ago.
     pub async fn step(&self) {
         if self.is_preview {
             return tokio::task::yield_now().await;
         }
         let delay = {
             let mut steps = self.steps.lock();
-            let taken = steps.last.map_or(Duration::MAX, |last| last.elapsed());
-            steps.instant = if taken < STEP { steps.instant.saturating_add(1) } else { 0 };
+            let is_due = steps.last.is_some_and(|last| last.elapsed() < STEP);
+            steps.instant = if is_due { steps.instant.saturating_add(1) } else { 0 };
             let is_due = steps.instant > self.instant_steps;
-            let is_counted = is_due || (STEP..SHORT).contains(&taken);
-            steps.count += u32::from(is_counted);
-            is_counted.then(|| (STEP * (u32::from(is_due) + steps.count / 1000)).min(STEP_MAX))
+            steps.count += u32::from(is_due);
+            is_due.then(|| (STEP * (1 + steps.count / 1000)).min(STEP_MAX))
         };
-        if let Some(delay) = delay.filter(|delay| !delay.is_zero()) {
+        if let Some(delay) = delay {
             tokio::time::sleep(delay).await;
         }
         self.steps.lock().last = Some(Instant::now());

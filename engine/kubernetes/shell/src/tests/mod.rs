@@ -484,15 +484,6 @@ fn date_parses_timestamps() {
 }
 
 #[test]
-fn a_fast_loop_slows_down_after_a_thousand_steps() {
-    let seconds = |rounds: u32, pause: &str| {
-        let script = format!("for round in $(seq {rounds}); do sleep {pause}; done");
-        result_of(&["sh", "-c", &script], "").2.as_secs()
-    };
-    assert_eq!([seconds(900, "0.01"), seconds(4000, "0.01"), seconds(4000, "0.1")], [9, 46, 400]);
-}
-
-#[test]
 fn endless_recursion_ends() {
     for script in [
         "f() { f; }; f",
