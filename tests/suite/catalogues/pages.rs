@@ -6,7 +6,7 @@ use regex::Regex;
 use super::{Messages, files};
 
 pub(super) fn extract(messages: &mut Messages) {
-    let templates = [files("book", "hbs"), files("engine/kit/gradebook/src", "hbs")].concat();
+    let templates = [files("book", "hbs"), files("engine/kit", "hbs")].concat();
     let mut scripts = files("book/theme", "js");
     scripts.retain(|path| {
         !["vendor/", ".min.js"].iter().any(|library| path.to_string_lossy().contains(library))

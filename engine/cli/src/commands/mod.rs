@@ -2,6 +2,8 @@
 //! that also work on the workstation are in `labkit_commands`.
 
 #[cfg(feature = "book")]
+mod access;
+#[cfg(feature = "book")]
 mod book;
 mod certs;
 mod claim;

@@ -39,6 +39,8 @@ fn home_with_lab() -> Home {
         "--strict",
     ]);
     drafted.exits_with(0).out_has(&["Deployment menu runs"]);
+    // Without its facts, a draft asks nothing, like one of release 0.3.0.
+    std::fs::remove_file(home.path().join("menu/facts.yaml")).unwrap();
     home
 }
 
@@ -149,6 +151,7 @@ fn a_class_varies_the_values_and_its_summary_names_refusals_and_stand_ins_once()
     let home = Home::new();
     home.write("model/app.yaml", DEPLOYMENT);
     home.run(&["new", "lab", "menu", "--solution", "model"]).exits_with(0);
+    std::fs::remove_file(home.path().join("menu/facts.yaml")).unwrap();
     for student in ["kim", "lee", "park", "choi", "han"] {
         let own = DEPLOYMENT.replace("cafe", student).replace("replicas: 2", "replicas: 1");
         home.write(&format!("class/{student}/app.yaml"), own.replace("nginx", &format!("{student}/menu")));

@@ -15,6 +15,7 @@ mod correction;
 mod course_workflow;
 mod courses;
 mod demonstration;
+mod desk;
 mod drills;
 mod editor;
 mod encodings;

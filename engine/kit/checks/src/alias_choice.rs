@@ -1,7 +1,7 @@
 //! Decides which of the student's objects each alias stands for: those with which the task earns the most points. Two
 //! aliases never stand for the same object.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -22,6 +22,7 @@ use crate::some::{Choice, alias_in};
 pub(crate) struct Aliases {
     /// Each alias with the objects that it selects from, in the order of the lab file.
     definitions: Vec<(String, ObjectRef)>,
+    usual_names: BTreeMap<String, String>,
     goals: Vec<Goal>,
 }
 
@@ -33,8 +34,12 @@ struct CachedChoice {
 }
 
 impl Aliases {
-    pub fn new(definitions: Vec<(String, ObjectRef)>, checks: &[Check]) -> Aliases {
-        let mut aliases = Aliases { definitions, goals: Vec::new() };
+    pub fn new(
+        definitions: Vec<(String, ObjectRef)>,
+        usual_names: BTreeMap<String, String>,
+        checks: &[Check],
+    ) -> Aliases {
+        let mut aliases = Aliases { definitions, usual_names, goals: Vec::new() };
         for (index, check) in checks.iter().enumerate() {
             let parts = check.all.as_ref().map_or(std::slice::from_ref(check), |all| &all.0);
             let mut conditions: Vec<Condition> = parts.iter().map(|part| aliases.condition(part)).collect();
@@ -95,10 +100,20 @@ impl Aliases {
         let mut variables = Vec::new();
         for (alias, objects) in &self.definitions {
             let mut candidates = run.own_objects(objects)?;
+            if candidates.iter().any(|object| self.has_usual_name(alias, object)) {
+                candidates.retain(|object| self.has_usual_name(alias, object));
+            } else {
+                let of_kind = || self.definitions.iter().filter(|(_, others)| others.kind == objects.kind);
+                candidates.retain(|object| !of_kind().any(|(other, _)| self.has_usual_name(other, object)));
+            }
             candidates.sort_by_key(|object| previous.get(alias) != Some(object));
             variables.push(Variable { alias, candidates });
         }
         Ok(Search::new(run, &self.goals, variables))
+    }
+
+    fn has_usual_name(&self, alias: &str, object: &ObjectRef) -> bool {
+        self.usual_names.get(alias).is_some_and(|name| object.name.as_ref() == Some(name))
     }
 
     /// Says why an alias has no object.

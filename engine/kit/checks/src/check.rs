@@ -17,8 +17,8 @@ use crate::check_verb::{CheckVerb, Input, Sort};
 use crate::some::UsedAliases;
 use crate::verbs::during::During;
 use crate::verbs::{
-    answer, can, cel, changed, condition, etcd, event, exec, load, logs, outcomes, reach, requests, trace,
-    unchanged, wrote,
+    answer, applied, can, cel, changed, condition, etcd, event, exec, load, logs, outcomes, reach, requests,
+    trace, unchanged, wrote,
 };
 use crate::{combined, says, trial, when};
 
@@ -164,6 +164,8 @@ verbs! {
         "changed" changed: changed::ChangedCheck,
         /// Checks that objects are as they were at the start of the task.
         "unchanged" unchanged: unchanged::UnchangedCheck,
+        /// `applied: all`: the cluster has refused none of the manifests that the student has submitted.
+        "applied" applied: applied::Applied,
         /// Runs steps in a copy of the cluster, and checks what follows.
         "trial" trial: trial::TrialCheck,
         /// Checks the log of a container.

@@ -71,7 +71,7 @@ impl Task {
         if definitions.is_empty() {
             return;
         }
-        let aliases = Arc::new(Aliases::new(definitions, &self.checks));
+        let aliases = Arc::new(Aliases::new(definitions, self.usual_names.clone(), &self.checks));
         for check in &mut self.checks {
             let names = aliases.used_by(check);
             if !names.is_empty() {

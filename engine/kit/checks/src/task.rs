@@ -63,6 +63,10 @@ pub struct Task {
     /// steps that count as hints. That is the default for the task your-turn, and in a lab with `hidesFaults`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub puzzle: Option<bool>,
+    /// The names that the objects of aliases usually have: `{web: web}`. If the student has an object of that name, the alias
+    /// stands for it, even if another one would earn more.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub usual_names: BTreeMap<String, String>,
     /// The sentence that states `may_change`.
     #[serde(skip)]
     pub rule: Option<Text>,

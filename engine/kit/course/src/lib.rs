@@ -1,6 +1,6 @@
 //! The files of a course: their types, their JSON schemas, and the loader.
 //!
-//! - `course`, `lab`, `submission` with `earlier_run`, `key_seed` and `webhook_answer`, [`policy`], [`drills`], `exam`: the types of the files. [`schema`]: their JSON schemas.
+//! - `course`, `lab`, `submission` with `earlier_run`, `key_seed` and `webhook_answer`, [`policy`], [`drills`], `exam`, `facts`: the types of the files. [`schema`]: their JSON schemas.
 //! - [`kubeadm`]: a cluster that a kubeadm file describes. [`variants`]: values that differ between students. `mode`: [`Mode`].
 //! - `availability`: how much of a lab students get at a time. `summary`: the part of a lab that lists show.
 //! - `real_cluster`: the settings for a real cluster, and the parts of a lab that need the simulation.
@@ -14,6 +14,7 @@ mod course;
 pub mod drills;
 mod earlier_run;
 mod exam;
+mod facts;
 mod key_seed;
 pub mod kubeadm;
 mod lab;
@@ -37,6 +38,7 @@ use labkit_test_translations as _;
 pub use availability::Availability;
 pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry, PageEntry};
 pub use earlier_run::{EARLIER_RUNS_MAX, EarlierRun, WorkItem, origin_of};
+pub use facts::{Decision, FACTS_FILE, Facts, PART_OF, Ruling, check_to_yaml};
 pub use key_seed::KeySeed;
 pub use lab::{Lab, PictureView};
 pub use load::{

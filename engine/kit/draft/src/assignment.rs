@@ -1,7 +1,7 @@
 //! What a draft takes from the text of an assignment besides the instructions: its title, and the files that it links to.
 
 use labkit_course::page::{Link, Page, within, without_markup};
-use labkit_course::{Files, is_of_solutions};
+use labkit_course::{FACTS_FILE, Files, is_of_solutions};
 
 use crate::LabFiles;
 
@@ -17,7 +17,7 @@ pub fn linked_files(text: &str, folder: &dyn Files) -> LabFiles {
         let name = within("", &link.file()?)?;
         // In these places, a file would replace one of the draft, or become a part of the setup or of a solution.
         let top = name.split('/').next()?;
-        if ["lab.yaml", "setup", "start"].contains(&top)
+        if ["lab.yaml", FACTS_FILE, "setup", "start"].contains(&top)
             || top.starts_with("README")
             || is_of_solutions(&name)
         {

@@ -1,11 +1,11 @@
 //! Holds a lab while it is being drafted, and runs it with candidate checks. Every run loads the lab from the same
 //! files that the author will get.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use labkit_api::json::Json;
-use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
+use labkit_course::{LabFolder, MemoryFiles, Submission, check_to_yaml, load_lab};
 use labkit_lint::effect::{Effect, without_templates};
 use labkit_lint::{SEED, manifests};
 use labkit_notation::diagnostic::Diagnostic;
@@ -20,9 +20,10 @@ use serde_json::{Value, json};
 
 use crate::cluster::Usage;
 use crate::names::{id_of_title, title_of_name};
+use crate::nodes::{self, Labels};
 use crate::objects::{self, Naming, Object};
 use crate::work::Work;
-use crate::written_check::{WrittenCheck, list_item};
+use crate::written_check::{list_item, passing_at_once};
 use crate::{Demonstration, DraftError, LabFiles, cluster};
 
 /// The time that a check gets to settle. In a draft's runs, it passes once for all checks.
@@ -46,6 +47,8 @@ pub(crate) struct Bench {
     pub cluster: Value,
     /// The objects that the cluster needs before the author's setup.
     pub add_ons: Vec<Value>,
+    /// Empty if the cluster has the workers of its preset, or those that the author has chosen.
+    pub workers: Vec<Labels>,
     pub tasks: Vec<WrittenTask>,
     /// The solution up to the task that is being drafted.
     start: Rc<SharedStart>,
@@ -55,10 +58,11 @@ pub(crate) struct Bench {
 #[derive(Debug, Clone)]
 pub(crate) struct WrittenTask {
     pub id: String,
-    pub checks: Vec<WrittenCheck>,
+    pub checks: Vec<Value>,
     pub may_change: Option<Vec<String>>,
     /// The objects that the solution deletes in order to create them again.
     pub deletes: Vec<String>,
+    pub usual_names: BTreeMap<String, String>,
     /// Whether the solution changes an object of the setup, so that finding its mistake is the task.
     pub is_repair: bool,
 }
@@ -92,15 +96,34 @@ impl Bench {
             let id = if is_free { id } else { format!("task-{number}") };
             tasks.push(WrittenTask {
                 id,
-                checks: vec![WrittenCheck::passing_at_once()],
+                checks: vec![passing_at_once()],
                 may_change: None,
                 deletes: Vec::new(),
+                usual_names: BTreeMap::new(),
                 is_repair: false,
             });
         }
         let cluster = cluster::for_demonstration(demonstration.cluster.as_ref());
         let start = Rc::new(SharedStart::new(Keep::Observation));
-        Bench { demonstration, cluster, add_ons: Vec::new(), tasks, start }
+        let workers = demonstration.workers.clone();
+        let mut bench =
+            Bench { demonstration, cluster, add_ons: Vec::new(), workers: Vec::new(), tasks, start };
+        bench.set_workers(workers);
+        bench
+    }
+
+    /// Whether students submit manifests, as opposed to working in the lab's cluster.
+    pub fn is_assignment(&self) -> bool {
+        matches!(&self.demonstration.tasks[..], [only] if only.solution.steps.is_empty() && !only.solution.files.is_empty())
+    }
+
+    fn set_workers(&mut self, workers: Vec<Labels>) {
+        let is_chosen =
+            self.demonstration.cluster.as_ref().is_some_and(|chosen| chosen.get("nodes").is_some());
+        if !workers.is_empty() && !is_chosen {
+            self.cluster = cluster::with_workers(&self.cluster, workers.len());
+            self.workers = workers;
+        }
     }
 
     /// Gives the lab its own cluster. Returns a note if labkit does not know some of its images.
@@ -110,9 +133,12 @@ impl Bench {
             let (_, task_objects) = self.solve(index)?;
             objects.extend(task_objects);
         }
-        let has_commands = self.demonstration.tasks.iter().any(|task| !task.solution.steps.is_empty());
-        let usage = if has_commands { Usage::Lab } else { Usage::Homework };
+        let usage = if self.is_assignment() { Usage::Homework } else { Usage::Lab };
         self.cluster = cluster::for_lab(self.demonstration.cluster.as_ref(), &objects, usage);
+        if self.is_assignment() {
+            let workers = std::mem::take(&mut self.workers);
+            self.set_workers(if workers.is_empty() { nodes::workers_for(&objects) } else { workers });
+        }
         self.add_ons = cluster::missing_storage_classes(&objects);
         let images: BTreeSet<String> =
             objects.iter().flat_map(|object| cluster::unknown_images(&object.manifest)).collect();
@@ -186,12 +212,15 @@ impl Bench {
             "minutes": MINUTES_PER_TASK * self.tasks.len(),
             "cluster": self.cluster,
         });
+        let to_yaml = if self.is_assignment() { check_to_yaml } else { to_compact_yaml };
         let mut tasks = String::new();
         for (index, (demonstrated, written)) in self.demonstration.tasks.iter().zip(&self.tasks).enumerate() {
             let mut task = json!({"id": written.id, "title": self.localized(&demonstrated.title)});
-            let add_ons = if index == 0 { &self.add_ons[..] } else { &[] };
-            let mut setup: Vec<Value> =
-                add_ons.iter().map(|object| json!({"apply": {"manifest": object}})).collect();
+            let mut setup = Vec::new();
+            if index == 0 {
+                setup.extend(nodes::labelling(&self.workers));
+                setup.extend(self.add_ons.iter().map(|object| json!({"apply": {"manifest": object}})));
+            }
             setup.extend(setup_steps(&demonstrated.setup));
             if !setup.is_empty() {
                 let owner = if index == 0 { &mut lab } else { &mut task };
@@ -206,8 +235,12 @@ impl Bench {
             if written.is_repair {
                 task["puzzle"] = json!(true);
             }
-            let checks: String = written.checks.iter().map(WrittenCheck::to_yaml).collect();
-            tasks += &list_item(&format!("{}checks:\n{checks}", to_compact_yaml(&task)));
+            let mut head = to_compact_yaml(&task);
+            if !written.usual_names.is_empty() {
+                head += &check_to_yaml(&json!({"usualNames": written.usual_names}));
+            }
+            let checks: String = written.checks.iter().map(|check| list_item(&to_yaml(check))).collect();
+            tasks += &list_item(&format!("{head}checks:\n{checks}"));
         }
         format!("{}tasks:\n{tasks}", to_compact_yaml(&lab))
     }
@@ -226,7 +259,7 @@ impl Bench {
     pub fn trial(&self, index: usize, checks: &[Value]) -> Result<Trial, DraftError> {
         let mut bench = self.clone();
         let tried = checks.iter().enumerate().map(|(number, check)| tried_check(number, check));
-        bench.tasks[index].checks = tried.chain([WrittenCheck::passing_at_once()]).collect();
+        bench.tasks[index].checks = tried.chain([passing_at_once()]).collect();
         loop {
             let problems = match bench.try_to_load() {
                 Ok(mut lab) => {
@@ -240,7 +273,7 @@ impl Bench {
             let refused_ids: Vec<String> = problems.iter().filter_map(id_of_check_at).collect();
             let checks = &mut bench.tasks[index].checks;
             let count_before = checks.len();
-            checks.retain(|tried| !refused_ids.iter().any(|id| tried.id() == Some(id)));
+            checks.retain(|tried| !refused_ids.iter().any(|id| tried["id"] == *id));
             if checks.len() == count_before {
                 return Err(DraftError::Files(problems));
             }
@@ -367,7 +400,7 @@ fn tried_id(number: usize) -> String {
 }
 
 /// Completes the condition of a goal to a check that a trial can evaluate.
-fn tried_check(number: usize, condition: &Value) -> WrittenCheck {
+fn tried_check(number: usize, condition: &Value) -> Value {
     let mut check = json!({"id": tried_id(number), "title": "try", "points": 1});
     if condition.get("when").is_none() {
         check["eventually"] = json!("1s");
@@ -375,7 +408,7 @@ fn tried_check(number: usize, condition: &Value) -> WrittenCheck {
     for (key, value) in condition.entries() {
         check[key] = value.clone();
     }
-    WrittenCheck::new(check)
+    check
 }
 
 /// The id of the tried check in which the loader has found a problem.

@@ -1,40 +1,40 @@
-//! Writes the goals of a task as the checks of `lab.yaml`. The optional ones follow as comments, one on each line.
+//! Writes the goals of a task as the checks of `lab.yaml`, and those of an assignment as its facts.
 
-use labkit_notation::document::to_flow_yaml;
-use labkit_text::text;
+use labkit_course::{Facts, PART_OF};
 use serde_json::{Value, json};
 
 use crate::goals::{Goal, GoalKind, SolvedTask};
-use crate::written_check::WrittenCheck;
+use crate::written_check::placeholder;
 
 const OUTCOME_POINTS: u32 = 2;
 const OTHER_POINTS: u32 = 1;
 
-pub(crate) fn write(task: SolvedTask<'_>, goals: &[Goal], optional: &[Goal]) -> Vec<WrittenCheck> {
-    let mut checks = Vec::new();
-    for (index, goal) in goals.iter().enumerate() {
-        checks.push(WrittenCheck::new(check(task, goal, &goals[..index])));
+pub(crate) fn write(task: SolvedTask<'_>, required: &[Goal]) -> Vec<Value> {
+    if required.is_empty() {
+        return vec![placeholder()];
     }
-    let language = task.bench.demonstration.language;
-    let mut last = checks.pop().unwrap_or_else(WrittenCheck::placeholder);
-    if !optional.is_empty() {
-        let advice =
-            text!("Students may choose the following. To require one, remove the `# ` before its check.");
-        last.comment.extend([String::new(), advice.in_language(language)]);
-    }
-    for of_object in optional.chunk_by(|one, other| one.subject == other.subject) {
-        last.comment.push(String::new());
-        for goal in of_object {
-            last.comment.push(format!("- {}", to_flow_yaml(&check(task, goal, goals))));
-        }
-    }
-    checks.push(last);
-    checks
+    required.iter().map(|goal| check(task, goal, required)).collect()
 }
 
-/// Converts a goal to a check. `earlier` are the required goals before it. A required check defines all its aliases, so
-/// that the author can delete any other one.
-fn check(task: SolvedTask<'_>, goal: &Goal, earlier: &[Goal]) -> Value {
+/// The facts include the checks, because a decision can take one out of `lab.yaml`.
+pub(crate) fn facts(task: SolvedTask<'_>, required: &[Goal], optional: &[Goal]) -> Facts {
+    let fact = |goal: &Goal| {
+        let mut fact = check(task, goal, required);
+        if let Some(whole) = &goal.part_of {
+            fact[PART_OF] = json!(whole);
+        }
+        fact
+    };
+    Facts {
+        task: task.bench.tasks[task.index].id.clone(),
+        drafted: required.iter().map(|goal| goal.id.clone()).collect(),
+        decisions: Vec::new(),
+        facts: required.iter().chain(optional).map(fact).collect(),
+    }
+}
+
+/// Converts a goal to a check. It defines all its aliases, so that any other check can be deleted.
+fn check(task: SolvedTask<'_>, goal: &Goal, required: &[Goal]) -> Value {
     let mut check = json!({
         "id": goal.id,
         "title": task.bench.title_of(&goal.title),
@@ -42,13 +42,11 @@ fn check(task: SolvedTask<'_>, goal: &Goal, earlier: &[Goal]) -> Value {
     });
     // A guard earns nothing by itself. The goals that hold at the start come last.
     if goal.holds_at_start {
-        let work = earlier.iter().find(|work| !work.holds_at_start && work.subject == goal.subject);
-        check["after"] = json!([work.unwrap_or(&earlier[0]).id]);
+        let work = required.iter().find(|work| !work.holds_at_start && work.subject == goal.subject);
+        check["after"] = json!([work.unwrap_or(&required[0]).id]);
     }
     for object in task.objects.iter().filter(|object| goal.uses_alias_of(object)) {
-        if !goal.is_optional || !earlier.iter().any(|other| other.uses_alias_of(object)) {
-            check["some"][&object.id] = object.selection();
-        }
+        check["some"][&object.id] = object.selection();
     }
     for (key, value) in goal.check().as_object().into_iter().flatten() {
         check[key] = value.clone();

@@ -67,6 +67,12 @@ pub fn for_demonstration(chosen: Option<&Value>) -> Value {
     cluster
 }
 
+pub(crate) fn with_workers(cluster: &Value, count: usize) -> Value {
+    let mut cluster = as_mapping(cluster);
+    cluster["nodes"] = json!({"count": count});
+    cluster
+}
+
 /// Expands the short form of a cluster, which is the name of a preset.
 fn as_mapping(cluster: &Value) -> Value {
     if cluster.is_string() { json!({"preset": cluster}) } else { cluster.clone() }

@@ -2,16 +2,16 @@
 //!
 //! - `plan`: where the tasks of a demonstration begin and end. `assignment`: the title and the files of a task's text.
 //! - `work`: the author's commands and files, as steps. `typed` has the commands of kubectl as they were typed.
-//! - `cluster`: the smallest cluster that the lab needs. `names`: converts between titles and ids.
+//! - `cluster`: the smallest cluster that the lab needs. `nodes`: its workers. `names`: converts between titles and ids.
 //! - `bench`: runs the lab while it is being written.
 //! - `objects`: what a task's solution has written. `goals`: what the task asks for. `may_change`: its rule.
-//! - `checks` writes the goals into `lab.yaml`, and `page` into the instructions. `written_check` is one entry there.
+//! - `checks` writes the goals into `lab.yaml` and `facts.yaml`, and `page` into the instructions. `written_check` is one entry there.
 //! - `edits`: merges a new draft with the author's edits. `course_edits` does that for `course.yaml`.
 //! - [`workshop`]: a course from lessons in Markdown instead. [`scenario`]: a lab from a killercoda or Katacoda scenario.
 //!   `markup` reads the pages of both.
 //! - [`template`]: a lab or a course that starts from an example instead. `folder_name`: the names that they can have.
 //!
-//! Invariants: each check that is turned on was seen to pass with the solution. Each value of the solution is in a check or in a comment.
+//! Invariants: each check and each fact was seen to pass with the solution. `lab.yaml` has no value that it does not require.
 //! Nothing reads the text of a task. This crate opens no files.
 
 mod assignment;
@@ -25,6 +25,7 @@ mod goals;
 mod markup;
 mod may_change;
 mod names;
+mod nodes;
 mod objects;
 mod page;
 mod plan;
@@ -42,6 +43,7 @@ use labkit_test_translations as _;
 
 use std::collections::BTreeMap;
 
+use labkit_course::FACTS_FILE;
 use labkit_lint::effect::kubectl_name;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Language, Text, text};
@@ -53,6 +55,7 @@ pub use edits::Update;
 pub use folder_name::{is_name, suggested_name};
 use goals::{Goal, GoalKind, SolvedTask};
 pub use names::title_of_name;
+pub use nodes::workers_of_kind_config;
 pub use plan::Plan;
 pub use typed::Typed;
 pub use work::Work;
@@ -68,6 +71,8 @@ pub struct Demonstration {
     pub language: Language,
     /// The cluster that the author has chosen, as in `lab.yaml`.
     pub cluster: Option<Value>,
+    /// The labels of each worker, if the work comes with a configuration for kind.
+    pub workers: Vec<nodes::Labels>,
     pub strictness: Strictness,
     pub tasks: Vec<DemonstratedTask>,
 }
@@ -121,14 +126,23 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     let mut notes = bench.leave_out_failing_steps()?;
     notes.extend(bench.shrink_cluster()?);
     let mut goals_by_task = Vec::new();
+    let mut facts = None;
     for index in 0..bench.tasks.len() {
         let (effect, objects) = bench.solve(index)?;
         let task = SolvedTask { bench: &bench, index, effect: &effect, objects: &objects };
         let mut goals = task.goals()?;
         let optional: Vec<Goal> = goals.extract_if(.., |goal| goal.is_optional).collect();
         notes.extend(notes_on(task, &goals, &optional)?);
-        bench.tasks[index].checks = checks::write(task, &goals, &optional);
-        bench.tasks[index].may_change = may_change::of(&effect, &objects);
+        if bench.is_assignment() && !goals.is_empty() {
+            facts = Some(checks::facts(task, &goals, &optional));
+        }
+        bench.tasks[index].checks = checks::write(task, &goals);
+        // An assignment has no `mayChange`, because students submit the whole starter with edits for their own computer.
+        if bench.is_assignment() {
+            bench.tasks[index].usual_names = objects::usual_names(&objects);
+        } else {
+            bench.tasks[index].may_change = may_change::of(&effect, &objects);
+        }
         let replaced = effect.changes.iter().filter(|change| change.is_replaced);
         bench.tasks[index].deletes = replaced.map(|change| kubectl_name(change.object())).collect();
         // An outcome that fails at first and needs no new object shows that something is broken.
@@ -147,6 +161,9 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     notes.extend(bench.problems()?);
     let mut files = bench.files();
     files.extend(bench.demonstration.tasks.iter().flat_map(|task| task.attachments.clone()));
+    files.extend(
+        facts.map(|facts| (FACTS_FILE.to_owned(), facts.to_yaml(bench.demonstration.language).into())),
+    );
     let page = page::write(&bench, &goals_by_task);
     files.insert(bench.demonstration.language.markdown_file("README"), page.into_bytes());
     let mut tasks = Vec::new();

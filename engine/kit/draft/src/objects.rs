@@ -35,7 +35,7 @@ pub(crate) struct Object {
     pub has_alias: bool,
     /// Whether students can put it into any namespace.
     pub has_free_namespace: bool,
-    /// Whether only its structure is required, and the checks of its values are optional.
+    /// Whether only its structure is required, and its values are facts.
     pub has_free_values: bool,
 }
 
@@ -79,14 +79,11 @@ pub(crate) fn of_effect(
             && naming == Naming::Student
             && !matches!(kind.as_str(), "Namespace" | "CustomResourceDefinition");
         let has_free_values = origin == Origin::Created && strictness == Strictness::Lenient;
-        let is_in_new_namespace = effect.changes.iter().any(|change| {
-            change.is_creation() && change.kind() == "Namespace" && change.after.name() == stored.namespace()
-        });
         objects.push(Object {
             id: String::new(),
             has_alias,
             has_free_namespace: has_alias
-                && (stored.namespace() == "default" || (has_free_values && is_in_new_namespace)),
+                && (stored.namespace() == "default" || (has_free_values && !stored.namespace().is_empty())),
             has_free_values,
             kind,
             name: stored.name().to_owned(),
@@ -140,6 +137,21 @@ pub(crate) fn find<'a>(objects: &'a [Object], kind: &str, namespace: &str, name:
         .find(|object| object.kind == kind && object.name == name && object.is_visible_in(namespace))
 }
 
+/// Returns the names of the objects that only their names tell from others of their kind. Without them, a student's mistake
+/// could be hidden by swapping two objects.
+pub(crate) fn usual_names(objects: &[Object]) -> BTreeMap<String, String> {
+    let aliased = || objects.iter().filter(|object| object.has_alias);
+    let has_siblings = |object: &&Object| aliased().filter(|other| other.kind == object.kind).count() > 1;
+    let is_unique = |object: &&Object| {
+        aliased().filter(|other| other.kind == object.kind && other.name == object.name).count() == 1
+    };
+    aliased()
+        .filter(has_siblings)
+        .filter(is_unique)
+        .map(|object| (object.id.clone(), object.name.clone()))
+        .collect()
+}
+
 /// The values of the templates of all aliases, for the solution's own names.
 pub(crate) fn solution_names(objects: &[Object]) -> BTreeMap<String, Value> {
     let mut values = BTreeMap::new();
@@ -156,8 +168,11 @@ impl Object {
         self.namespace.is_empty() || self.namespace == namespace
     }
 
-    /// `Deployment web`
+    /// `Deployment web`, or only the kind if the name is free and not needed.
     pub fn title(&self) -> String {
+        if self.has_free_values && self.has_alias && self.id == short_kind(&self.kind) {
+            return self.kind.clone();
+        }
         format!("{} {}", self.kind, self.name)
     }
 

@@ -23,7 +23,7 @@ pub(crate) fn write(bench: &Bench, goals: &[Vec<Goal>]) -> String {
         blocks.push(text!("The task is done when all of this is true:").in_language(language));
         let items: Vec<String> = goals[index].iter().map(|goal| item(goal, language)).collect();
         blocks.push(items.join("\n"));
-        if written.checks.iter().any(|written| written.check.get("some").is_some()) {
+        if written.checks.iter().any(|check| check.get("some").is_some()) {
             blocks.push(
                 text!("You can choose other names for the objects that you create.").in_language(language),
             );

@@ -154,6 +154,7 @@ impl Plan {
             name: self.name.clone(),
             language: self.language,
             cluster: self.cluster.clone(),
+            workers: Vec::new(),
             strictness: Strictness::Strict,
             tasks,
         })

@@ -14,7 +14,8 @@
 //!   `content`: whether a submission has changed.
 //!   `commit_time`: when a repository was submitted. `out_folder`: tells labkit's files from the instructor's.
 //! - [`printing`]: shows a gradebook in a terminal.
-//! - `solution`: how a student's objects differ from those of the lab's solution.
+//! - `solution`: how a student's objects differ from those of the lab's solution. `deviations`: the same for a drafted
+//!   assignment, by its facts. [`desk`]: the instructor's decisions about those.
 //! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions. `clusters`: grades what
 //!   a worker has read on real clusters. `commands`: grades a controller in another language.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; `grade_result`: its result; [`Limits`]: its resource limits.
@@ -33,6 +34,8 @@ mod commands;
 mod commit_time;
 mod content;
 mod course_downloads;
+pub mod desk;
+mod deviations;
 mod doubts;
 mod download;
 mod grade_result;
@@ -57,6 +60,7 @@ use labkit_test_translations as _;
 
 pub use acceptance::Acceptance;
 pub use commands::serve_command;
+pub use deviations::AS_DRAFTED;
 pub use download::ClassError;
 pub use grading::{Event, Grading};
 pub use history::counted_version;

@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use warp::{Filter, Rejection, Reply};
 
-use super::access::Token;
+use crate::commands::access::Token;
 
 /// The state of the book that is served.
 #[derive(Debug, Default)]

@@ -11,7 +11,7 @@ use warp::path::Tail;
 use warp::reply::{Response, with_header};
 use warp::{Filter, Reply};
 
-use super::access::Token;
+use crate::commands::access::Token;
 
 /// Handles `/lecturer?token=TOKEN` and `/lecturer/KEY/PAGE`. Without a `folder`, everybody gets the students' book.
 pub fn routes(token: Token, folder: Option<PathBuf>) -> BoxedFilter<(Response,)> {

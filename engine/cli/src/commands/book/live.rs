@@ -17,7 +17,7 @@ use tokio::sync::mpsc::{Receiver, Sender, channel};
 use warp::sse::Event;
 use warp::{Filter, Rejection, Reply};
 
-use super::access::Token;
+use crate::commands::access::Token;
 
 /// How often to check whether a lab has started.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);

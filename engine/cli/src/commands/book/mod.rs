@@ -1,6 +1,5 @@
 //! `labkit book`: builds the course's book, serves it on a local port, and acts as an mdBook preprocessor.
 
-mod access;
 mod build;
 mod earlier;
 mod edits;

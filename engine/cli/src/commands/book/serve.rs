@@ -21,8 +21,9 @@ use super::build::{Books, build, hold_interrupts};
 use super::edits::{self, ServedBook, SharedBook};
 use super::runs::Patience;
 use super::source::BookSource;
-use super::{BookArguments, BookServeArguments, access, lecturer, live, relay, socket};
+use super::{BookArguments, BookServeArguments, lecturer, live, relay, socket};
 use crate::arguments::Global;
+use crate::commands::access;
 use crate::control::block_on;
 use crate::{course, parallel};
 

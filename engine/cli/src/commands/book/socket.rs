@@ -17,8 +17,8 @@ use warp::http::StatusCode;
 use warp::reply::{Response, with_header, with_status};
 use warp::{Filter, Rejection, Reply};
 
-use super::access::Token;
 use super::relay::Labs;
+use crate::commands::access::Token;
 
 /// Maximum size of a message. The largest ones contain a journal.
 const MESSAGE_MAX: usize = 32 << 20;

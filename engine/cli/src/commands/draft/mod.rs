@@ -3,12 +3,13 @@
 
 mod output;
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_draft::{
     DemonstratedTask, Demonstration, DraftError, LabFiles, Strictness, Work, draft, linked_files,
-    title_of_assignment,
+    title_of_assignment, workers_of_kind_config,
 };
 use labkit_live::protocol::requests;
 use labkit_local::course_files::FolderFiles;
@@ -39,7 +40,8 @@ pub struct DraftArguments {
     /// With --solution: the assignment, in Markdown. It becomes the page of the lab.
     #[arg(long, value_name = "FILE")]
     pub instructions: Option<PathBuf>,
-    /// Also require the solution's namespace, paths, variables, sizes and counts. By default, their checks are comments.
+    /// Also require the solution's namespace, paths, variables, sizes and counts. By default, labkit asks about them
+    /// when you grade.
     #[arg(long)]
     pub strict: bool,
     /// The lab's cluster as in lab.yaml, such as '{preset: standard, nodes: {count: 3}}' [default: what the work needs].
@@ -97,6 +99,11 @@ pub fn of_solution(
         name: name.to_owned(),
         language: screen.language,
         cluster,
+        workers: [Some(solution), arguments.setup.as_deref()]
+            .into_iter()
+            .flatten()
+            .find_map(workers)
+            .unwrap_or_default(),
         strictness,
         tasks: vec![task],
     };
@@ -160,12 +167,19 @@ fn attachments(assignment: &Path) -> Result<LabFiles, Failure> {
     Ok(linked_files(&read_text(assignment)?, &folder))
 }
 
+/// Returns the labels of each worker, if the files at a path configure kind.
+fn workers(path: &Path) -> Option<Vec<BTreeMap<String, String>>> {
+    let files = FoundManifests::at(&path.canonicalize().ok()?).files;
+    files.iter().find_map(|file| workers_of_kind_config(file.content.as_ref().ok()?))
+}
+
 /// Reads the manifests at a path, without those in `other`. The solution may be inside the setup's folder, or the reverse.
 fn manifests(screen: &Screen, path: &Path, other: Option<&Path>) -> Result<Work, Failure> {
     let whole = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
     let inner = other.and_then(|other| other.canonicalize().ok()).filter(|other| other.starts_with(&whole));
     let mut found = FoundManifests::at(&whole);
     found.files.retain(|file| inner.as_ref().is_none_or(|inner| !whole.join(&file.path).starts_with(inner)));
+    found.files.retain(|file| file.content.as_deref().ok().and_then(workers_of_kind_config).is_none());
     let read = Manifests::read(&found.files);
     found.notes.iter().chain(&read.notes).for_each(|note| screen.warn(note));
     let mut files = LabFiles::new();

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use labkit_course::FACTS_FILE;
 use labkit_draft::{Draft, LabFiles, Update};
 use labkit_files::{Files, replace_files};
 use labkit_local::storage::files::folder_failure;
@@ -96,5 +97,11 @@ fn print(screen: &Screen, draft: &Draft, folder: &Path, notes: &[Text]) {
     for note in notes {
         screen.warn(note);
     }
-    screen.print_prose(text!("Compare the checks in lab.yaml with your text. The checks of the other values are comments there: turn on those that your text requires. Then test the lab: labkit lint {shown}"));
+    // A name without a slash would be looked up in the course.
+    let lab: PathBuf = Path::new(".").join(relative_path(folder)).components().collect();
+    screen.print_prose(if draft.files.contains_key(FACTS_FILE) {
+        text!("labkit cannot tell what else your text requires, so it will ask you about a few submissions: labkit grade {lab} DOWNLOADS --out grades --desk", lab = lab.display())
+    } else {
+        text!("Compare the checks in lab.yaml with your text. Then test the lab: labkit lint {shown}")
+    });
 }

@@ -11,7 +11,8 @@ use labkit_reports::report::Visibility;
 use labkit_screen::Failure;
 use labkit_text::{Language, text};
 
-use super::IsolationArguments;
+use super::desk::DeskPlace;
+use super::replayer::IsolationArguments;
 use crate::arguments::Global;
 use crate::real_cluster::BuildArguments;
 use crate::{course, parallel};
@@ -75,6 +76,10 @@ pub struct GradeArguments {
     /// repeated.
     #[arg(long, value_name = "LAB/DOUBT[/STUDENT]=READING", conflicts_with_all = ["on", "shards"])]
     pub decide: Vec<String>,
+    /// For a lab drafted from a model solution: decide about a few submissions, whose differences then become its checks.
+    #[arg(long, value_enum, value_name = "PLACE", num_args = 0..=1, require_equals = true, default_missing_value = "page")]
+    #[arg(requires = "out", conflicts_with_all = ["all", "on", "shards", "format", "cluster"])]
+    pub desk: Option<DeskPlace>,
     /// The student's name, if DIR is a single submission.
     #[arg(long, value_name = "ID")]
     pub student: Option<String>,

@@ -1,6 +1,7 @@
 //! `labkit grade`: grades a class or a whole course in worker processes.
 
 mod arguments;
+mod desk;
 mod host;
 mod keep;
 mod replayer;
@@ -11,14 +12,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_course::LabFolder;
-use labkit_grader::Limits;
 use labkit_grader::printing::{OutputFolder, print_class, print_course};
 use labkit_grader::run::{
     CourseRun, GradingJob, Inputs, JobOptions, Run, RunOptions, lock_gradebook, why_nothing_is_graded,
 };
 use labkit_grader::worker::Worker;
+use labkit_grader::{AS_DRAFTED, Limits};
 use labkit_local::storage::files::check_release;
-use labkit_reports::report::gradescope_without_replay;
+use labkit_reports::report::{Doubt, gradescope_without_replay};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::{Text, text};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
@@ -26,6 +27,7 @@ use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use crate::arguments::Global;
 use crate::{course, real_cluster};
 use arguments::{GradeFormat, GradeOn};
+use desk::Leaving;
 use host::GradeHost;
 
 pub use arguments::{GradeArguments, WorkerArguments};
@@ -35,9 +37,35 @@ pub(super) use replayer::{IsolationArguments, replayer_of_examples};
 /// Exit code of a process that Ctrl-C has ended, as shells report it.
 pub(super) const INTERRUPTED: i32 = 130;
 
+/// What becomes of the results of a run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Results {
+    Printed,
+    /// Another run follows the decisions.
+    ForDesk,
+}
+
 pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outcome {
-    let options = arguments.options(global, screen.language);
-    let graded = catch_unwind(AssertUnwindSafe(|| grade(screen, global, arguments, &options)));
+    // Installed first, so that an interrupted run always prints its results.
+    let interrupted = install_interrupt_flag()?;
+    let mut options = arguments.options(global, screen.language);
+    if let (Some(place), Some(lab), Some(out)) = (arguments.desk, &arguments.lab, &arguments.out) {
+        let lab = course::find(global, lab)?;
+        desk::lab_folder(&lab)?;
+        grade(screen, global, arguments, &options, &interrupted, Results::ForDesk)??;
+        if desk::run(screen, place, &lab, out)? == Leaving::Accepted {
+            options.decide =
+                vec![format!("{}/{}={AS_DRAFTED}", lab.folder.name(), Doubt::UndecidedDifferences.name())];
+        } else {
+            options.decide.clear();
+        }
+        // Ctrl-C has only closed the desk.
+        interrupted.store(false, Ordering::Relaxed);
+        options = RunOptions { resume: true, accept: Vec::new(), withdraw: Vec::new(), ..options };
+    }
+    let graded = catch_unwind(AssertUnwindSafe(|| {
+        grade(screen, global, arguments, &options, &interrupted, Results::Printed)
+    }));
     // Gradescope shows students only the results file, not stderr.
     let report_to_student = |why: Text| {
         if arguments.format == Some(GradeFormat::Gradescope) {
@@ -68,9 +96,9 @@ fn grade(
     global: &Global,
     arguments: &GradeArguments,
     options: &RunOptions,
+    interrupted: &AtomicBool,
+    results: Results,
 ) -> Result<Outcome, Failure> {
-    // Installed first, so that an interrupted run always prints its results.
-    let interrupted = install_interrupt_flag()?;
     arguments.check(options)?;
     let found = arguments.lab.as_ref().map(|lab| course::find(global, lab)).transpose()?;
     if let Some(found) = &found
@@ -91,7 +119,7 @@ fn grade(
         end_with_server()?;
     }
     let _lock = lock_gradebook(options)?;
-    let host = GradeHost { screen, global, arguments, interrupted: &interrupted };
+    let host = GradeHost { screen, global, arguments, interrupted };
     let mut inputs = Inputs::read(&host, options, lab)?;
     let run = Run { host: &host, options, inputs: &inputs };
     let graded = run.grade_labs();
@@ -117,7 +145,7 @@ fn grade(
     let run = Run { host: &host, options, inputs: &inputs };
     let course = CourseRun::finish(&run, graded)?;
     // The server takes any output for a sign that the gradebook was written.
-    if !arguments.for_wall || course.written.is_ok() {
+    if results == Results::Printed && (!arguments.for_wall || course.written.is_ok()) {
         print_course(screen, format, &run, &course);
     }
     run.report_kept_files();

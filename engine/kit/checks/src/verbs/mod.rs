@@ -2,6 +2,7 @@
 //! `during`, `ingress_routes`, `pod_or_node`, `selection` and `text_match` are parts of them.
 
 pub(crate) mod answer;
+pub(crate) mod applied;
 pub(crate) mod can;
 pub(crate) mod cel;
 pub(crate) mod changed;

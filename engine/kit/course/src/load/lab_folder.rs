@@ -18,6 +18,7 @@ use super::instructions;
 use super::student_files::StudentFile;
 use super::version::{remove_presentation, version_of};
 use crate::course::BUILT_IN_FOLDER;
+use crate::facts::Facts;
 use crate::lab::{Lab, Metadata};
 use crate::submission::Submission;
 use crate::translations::choose;
@@ -57,6 +58,8 @@ pub struct LabFolder {
     /// The problems of the lab's own submissions, by names such as `solution` and `wrong/NAME`. Such a submission is
     /// empty or left out above. The lab runs without them, so that its author can record new ones.
     pub invalid: BTreeMap<String, Vec<Diagnostic>>,
+    /// Only a drafted assignment has them, and never in the copy for students.
+    pub facts: Option<Facts>,
     /// Content of `lab.yaml` with its parts and the files that it refers to, before variants are filled in. It is in the
     /// format of its file.
     pub(super) document: Value,
@@ -106,6 +109,7 @@ impl LabFolder {
             wrong: BTreeMap::new(),
             untrusted: Vec::new(),
             invalid: BTreeMap::new(),
+            facts: None,
             document: Value::Null,
         }
     }

@@ -8,6 +8,7 @@ mod drill_outline;
 mod drills;
 mod earlier;
 mod edits;
+mod facts;
 mod filling;
 mod handout;
 mod images;
@@ -280,11 +281,12 @@ pub fn load_lab_with(
         return Err(problems);
     }
     let lab = lab.completed(&document, &first_sample, &first_sample, &readme.pages);
+    let facts = facts::load(files, folder, &lab)?;
     let CourseSubmissions { start, solution, is_students_copy, right, wrong, untrusted, invalid } =
         submissions::load_own(files, folder, &lab, examples);
     document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
     let dir = PathBuf::from(folder);
-    Ok(LabFolder {
+    let loaded = LabFolder {
         dir,
         lab,
         readme: readme.pages,
@@ -300,8 +302,10 @@ pub fn load_lab_with(
         wrong,
         untrusted,
         invalid,
+        facts,
         document,
-    })
+    };
+    loaded.with_valid_facts()
 }
 
 /// Reads lab.yaml with its manifests. `merge` can add further parts.

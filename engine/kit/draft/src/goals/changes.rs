@@ -70,7 +70,7 @@ fn earlier_item<'a>(old: &'a [Value], new: &[Value], index: usize) -> Option<&'a
 impl PatternBuilder<'_> {
     /// A pattern for what differs between two versions of a value.
     pub(super) fn pattern_of_edit<'a>(
-        &mut self,
+        &self,
         path: &Path<'a>,
         before: &Value,
         after: &'a Value,
@@ -79,7 +79,6 @@ impl PatternBuilder<'_> {
             return None;
         }
         if self.replaced.contains(&path.pointer) {
-            self.leave_to_outcome(path, after);
             return None;
         }
         match (before, after) {
@@ -99,9 +98,7 @@ impl PatternBuilder<'_> {
                     }
                 }
                 for name in old.keys().filter(|name| !new.contains_key(*name)) {
-                    if self.replaced.contains(&path.field(name).pointer) {
-                        self.leave_to_outcome(&path.field(name), &Value::Null);
-                    } else {
+                    if !self.replaced.contains(&path.field(name).pointer) {
                         pattern.insert(name.clone(), json!({"$oneOf": [null]}));
                     }
                 }
@@ -112,12 +109,7 @@ impl PatternBuilder<'_> {
         }
     }
 
-    fn pattern_of_edited_list<'a>(
-        &mut self,
-        path: &Path<'a>,
-        old: &[Value],
-        new: &'a [Value],
-    ) -> Option<Value> {
+    fn pattern_of_edited_list<'a>(&self, path: &Path<'a>, old: &[Value], new: &'a [Value]) -> Option<Value> {
         let mut patterns = Vec::new();
         let mut kept_count = 0;
         for (index, item) in new.iter().enumerate() {

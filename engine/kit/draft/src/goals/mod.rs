@@ -1,11 +1,15 @@
-//! Chooses the checks of a task. Each value of the solution ends up in a check, or in a comment.
+//! Chooses the checks of a task, and the facts of an assignment.
 //!
-//! - `outcomes`, `sources`, `services`, `policies` and `permissions` propose what could be observed: what runs, and how the
-//!   objects are linked. A proposal becomes a goal if it holds with the solution, and not without it.
-//! - `fields` adds goals for the other values of each object. `values` sorts them into those that are required and those that
-//!   are optional, `references` finds the names of other objects among them, and `changes` finds those that a solution edits.
+//! - `outcomes`, `sources`, `services`, `policies`, `permissions` and `conduct` propose what could be observed: what runs, and
+//!   how the objects are linked. A proposal becomes a goal if it holds with the solution, and not without it.
+//! - `fields` adds one goal for the other values of each object in a strict draft. `values` builds its pattern, `references`
+//!   finds the names of other objects in it, and `changes` finds the values that a solution edits.
+//! - `assignment` leaves out the goals about the starter, and adds the `details`: one goal for each value.
 
+mod assignment;
 mod changes;
+mod conduct;
+mod details;
 mod fields;
 mod outcomes;
 mod permissions;
@@ -21,10 +25,10 @@ use labkit_notation::template::{Pass, expressions, substitute};
 use labkit_text::Text;
 use serde_json::{Value, json};
 
-use crate::DraftError;
 use crate::bench::{Bench, Trial};
 use crate::names::slug;
 use crate::objects::{Object, Origin, solution_names};
+use crate::{DraftError, Strictness};
 pub(crate) use services::routes_to;
 pub(crate) use sources::uses;
 
@@ -46,8 +50,10 @@ pub(crate) struct Goal {
     /// The values that need no check of their own if the goal is kept.
     replaces: Vec<Place>,
     pub holds_at_start: bool,
-    /// Whether its check is a comment, which the author can turn on.
+    /// Whether it is only a fact, which a decision can turn into a check.
     pub is_optional: bool,
+    /// The id of the goal without which this one cannot hold.
+    pub part_of: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -95,6 +101,7 @@ impl Goal {
             replaces: Vec::new(),
             holds_at_start: false,
             is_optional: false,
+            part_of: None,
         }
     }
 
@@ -108,12 +115,22 @@ impl Goal {
         Goal { kind: GoalKind::Guard, ..self }
     }
 
-    /// A lenient draft requires this goal, and offers the `exact` one. A strict draft requires only the `exact` one.
+    fn into_fact(self) -> Goal {
+        Goal { is_optional: true, ..self }
+    }
+
+    /// Whether the goal is that a workload runs or completes.
+    fn is_running_of(&self, workload: &Object) -> bool {
+        ["runs", "completes"].iter().any(|aspect| self.id == slug(&format!("{}-{aspect}", workload.id)))
+    }
+
+    /// A lenient draft requires this goal, and has the `exact` one as a fact. A strict draft requires only the `exact` one.
     fn or_exactly(self, exact: Goal, is_lenient: bool) -> Vec<Goal> {
         if !is_lenient {
             return vec![Goal { id: self.id, replaces: self.replaces, ..exact }];
         }
-        vec![self, Goal { is_optional: true, kind: GoalKind::Fields, ..exact }]
+        let part_of = Some(self.id.clone());
+        vec![self, Goal { kind: GoalKind::Fields, part_of, ..exact.into_fact() }]
     }
 
     pub fn uses_alias_of(&self, object: &Object) -> bool {
@@ -145,24 +162,43 @@ impl SolvedTask<'_> {
         proposed.extend(services::propose(self.objects));
         proposed.extend(policies::propose(self)?);
         proposed.extend(permissions::propose(self));
-        let mut goals = self.confirmed(proposed)?;
-        outcomes::make_helper_pods_optional(&mut goals, self.objects);
-        let of_fields = fields::of_objects(self, &goals)?;
-        goals.extend(of_fields);
+        let mut goals = if self.bench.is_assignment() {
+            self.goals_of_assignment(proposed)?
+        } else {
+            self.confirmed(proposed)?
+        };
+        if !self.is_lenient() {
+            let of_fields = fields::of_objects(self, &goals)?;
+            goals.extend(of_fields);
+        }
         if goals.iter().all(|goal| goal.holds_at_start || goal.is_optional) {
-            goals.retain(|goal| goal.is_optional);
+            goals.clear();
         }
         goals.sort_by_key(|goal| (goal.holds_at_start, self.position_of(&goal.subject)));
         Ok(goals)
     }
 
-    /// The titles of the workloads that the solution writes, but that neither run nor complete.
+    fn goals_of_assignment(self, mut proposed: Vec<Goal>) -> Result<Vec<Goal>, DraftError> {
+        proposed.extend(conduct::propose(self));
+        proposed.retain(|goal| assignment::is_about_work(goal, self.objects));
+        let mut goals = self.confirmed(proposed)?;
+        assignment::require_running(self, &goals)?;
+        outcomes::make_helper_pods_optional(&mut goals, self.objects);
+        let of_values = assignment::of_values(self, &goals)?;
+        goals.extend(of_values);
+        Ok(goals)
+    }
+
+    fn is_lenient(self) -> bool {
+        self.bench.demonstration.strictness == Strictness::Lenient
+    }
+
+    /// The titles of the workloads that the solution creates, but that neither run nor complete.
     pub fn stalled_workloads(self, goals: &[Goal]) -> Vec<String> {
         let is_stalled = |workload: &&Object| {
-            let ids = ["runs", "completes"].map(|aspect| slug(&format!("{}-{aspect}", workload.id)));
             workload.origin == Origin::Created
                 && workload.keeps_running()
-                && goals.iter().all(|goal| !ids.contains(&goal.id))
+                && !goals.iter().any(|goal| goal.is_running_of(workload))
         };
         self.objects.iter().filter(is_stalled).map(Object::title).collect()
     }
@@ -188,6 +224,12 @@ impl SolvedTask<'_> {
                 if !earlier.conditions.contains(&condition) {
                     earlier.conditions.push(condition);
                 }
+            }
+        }
+        // In an assignment, a student can break a workload of the starter.
+        for goal in goals.iter_mut().filter(|goal| goal.holds_at_start && self.bench.is_assignment()) {
+            if self.objects.iter().any(|object| goal.is_running_of(object)) {
+                *goal = goal.clone().into_guard().into_fact();
             }
         }
         goals.retain(|goal| !goal.holds_at_start || goal.kind == GoalKind::Guard);

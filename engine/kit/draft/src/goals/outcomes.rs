@@ -24,7 +24,7 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
             "PersistentVolumeClaim" => goals.extend(bound(object, task.objects)),
             "PodDisruptionBudget" => goals.extend(covered_pods(object)),
             _ if object.keeps_running() => {
-                goals.push(runs(object));
+                goals.push(runs(object, object.origin != Origin::Created && !task.is_lenient()));
                 goals.extend(succeeds(object));
                 goals.extend(rollback(object, task.effect));
             }
@@ -60,13 +60,12 @@ pub(super) fn make_helper_pods_optional(goals: &mut [Goal], objects: &[Object]) 
     }
 }
 
-/// Proposes that a workload runs. One that the lab provides must keep its image, because another image would be a way
-/// around most repairs.
-fn runs(workload: &Object) -> Goal {
+/// Proposes that a workload runs. Another image would be a way around most repairs.
+pub(super) fn runs(workload: &Object, keeps_image: bool) -> Goal {
     let title = text!("{object} runs", object = workload.title());
     let image = workload.containers().first().and_then(|container| container.image.as_deref());
     let runs = match image {
-        Some(image) if workload.origin != Origin::Created => {
+        Some(image) if keeps_image => {
             json!({"of": workload.reference(), "image": repository(image)})
         }
         _ => workload.reference(),

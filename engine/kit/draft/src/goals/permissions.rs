@@ -7,7 +7,7 @@ use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Goal, SolvedTask};
+use super::{Goal, GoalKind, SolvedTask};
 use crate::names::slug;
 use crate::objects::{Object, Origin, find};
 
@@ -102,6 +102,9 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
     let mut goals = Vec::new();
     for grant in grants.iter().filter(is_written) {
         goals.extend(grant.allowed().into_iter().map(|permission| grant.can(permission)));
+        if task.is_lenient() {
+            goals.extend(grant.allowed().iter().flat_map(|permission| grant.each_verb(permission)));
+        }
         goals.extend(grant.denied());
         goals.extend(nothing_more(grant, &grants));
     }
@@ -146,6 +149,7 @@ fn user(subject: &Subject, namespace: &str, account: Option<&Object>) -> User {
         user.name =
             format!("system:serviceaccount:{}:{}", account.namespace_in_checks(), account.name_in_checks());
         user.id.clone_from(&account.id);
+        user.title = account.title();
     } else if subject.kind == "ServiceAccount" {
         user.name = format!("system:serviceaccount:{namespace}:{name}");
     } else if subject.kind == "Group" {
@@ -165,6 +169,22 @@ impl Grant<'_> {
             Some(role) => goal.replacing(role, "/rules"),
             None => goal,
         }
+    }
+
+    /// Returns a fact for each verb of a permission, because a task may ask for fewer than the solution grants.
+    fn each_verb(&self, permission: &Permission) -> Vec<Goal> {
+        let fact = |verb: &str| {
+            let resource =
+                [Some(&permission.resource), permission.subresource.as_ref(), permission.name.as_ref()];
+            let action =
+                format!("{verb} {}", Vec::from_iter(resource.into_iter().flatten().cloned()).join("/"));
+            let title = text!("{user} may {action}", user = self.user.title);
+            let request = self.request(Permission { verb: verb.to_owned(), ..permission.clone() });
+            let goal =
+                self.goal(&format!("may-{}", action.replace('*', "all")), title, json!({"can": request}));
+            Goal { kind: GoalKind::Fields, ..goal.into_fact() }
+        };
+        permission.verb.split(',').map(fact).collect()
     }
 
     /// Proposes a condition that keeps the user from having too many permissions.

@@ -1,10 +1,7 @@
-//! Sorts the values of a manifest into a required pattern, and optional ones.
+//! Builds the pattern that a strict draft requires of a manifest.
 //!
 //! A student who creates an object chooses its names, its labels and its images. What only describes the program in an image
-//! is then free, too: its command, its ports, how it is probed and how much it needs. A lenient draft goes further,
-//! and requires only the references to other objects, and the fields that decide what an object does.
-
-use std::collections::BTreeMap;
+//! is then free, too: its command, its ports, how it is probed and how much it needs.
 
 use labkit_api::json::Json;
 use labkit_api::selector::LabelSelector;
@@ -47,17 +44,7 @@ pub(super) struct Path<'a> {
     pub pointer: String,
 }
 
-/// The field that optional values are about. They become one goal.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Topic {
-    /// The field has the solution's keys, with any values.
-    Keys(String),
-    Values(String),
-    /// Values that an outcome stands for, or that lead nowhere, with the solution's own names.
-    Wording(String),
-}
-
-/// Builds the required pattern for the fields of one object, and collects the optional ones.
+/// Builds the pattern for the fields of one object.
 pub(super) struct PatternBuilder<'a> {
     pub object: &'a Object,
     pub objects: &'a [Object],
@@ -65,8 +52,6 @@ pub(super) struct PatternBuilder<'a> {
     pub replaced: Vec<String>,
     /// The number of containers that other goals require.
     pub implied_containers: usize,
-    /// The patterns that the required one lacks, by their JSON pointers.
-    pub optional: BTreeMap<Topic, BTreeMap<String, Value>>,
 }
 
 impl<'a> Path<'a> {
@@ -80,41 +65,16 @@ impl<'a> Path<'a> {
     pub fn item(&self, index: usize) -> Path<'a> {
         Path { fields: self.fields.clone(), pointer: format!("{}/{index}", self.pointer) }
     }
-
-    /// The field that says what a value is about: `replicas`, `env`, or `volumes.name`.
-    fn topic(&self) -> String {
-        let only_nests = |field: &str| {
-            matches!(
-                field,
-                "spec" | "template" | "jobTemplate" | "metadata" | "containers" | "initContainers"
-            )
-        };
-        let index = self.fields.iter().position(|field| !only_nests(field)).unwrap_or_default();
-        match self.fields[index..] {
-            ["name"] if index > 0 => format!("{}.name", self.fields[index - 1]),
-            [field @ ("volumes" | "volumeMounts" | "volumeClaimTemplates"), .., "name"] => {
-                format!("{field}.name")
-            }
-            _ => self.fields[index].to_owned(),
-        }
-    }
 }
 
 impl<'o> PatternBuilder<'o> {
     pub fn new(object: &'o Object, objects: &'o [Object]) -> PatternBuilder<'o> {
-        PatternBuilder {
-            object,
-            objects,
-            replaced: Vec::new(),
-            implied_containers: 1,
-            optional: BTreeMap::new(),
-        }
+        PatternBuilder { object, objects, replaced: Vec::new(), implied_containers: 1 }
     }
 
     /// Returns the required pattern for a value, or `None` if nothing in it is checked.
-    pub fn pattern<'a>(&mut self, path: &Path<'a>, value: &'a Value, freedom: Freedom) -> Option<Value> {
+    pub fn pattern<'a>(&self, path: &Path<'a>, value: &'a Value, freedom: Freedom) -> Option<Value> {
         if self.replaced.contains(&path.pointer) {
-            self.leave_to_outcome(path, value);
             return None;
         }
         match value {
@@ -128,60 +88,37 @@ impl<'o> PatternBuilder<'o> {
                 (!pattern.is_empty()).then(|| pattern.into())
             }
             Value::Array(items) if !items.is_empty() => self.list_pattern(path, items, freedom),
-            _ if self.object.has_free_values && !self.is_decisive(&path.fields, value) => {
-                self.leave_free(path, value);
-                None
-            }
             _ => Some(without_templates(value)),
         }
     }
 
     /// The pattern for the field of `parent` that `path` ends with.
-    pub fn field_pattern<'a>(
-        &mut self,
-        path: &Path<'a>,
-        parent: &'a Value,
-        freedom: Freedom,
-    ) -> Option<Value> {
+    pub fn field_pattern<'a>(&self, path: &Path<'a>, parent: &'a Value, freedom: Freedom) -> Option<Value> {
         let value = &parent[*path.fields.last()?];
         if matches!(path.fields[..], ["apiVersion" | "kind"] | ["metadata", "name" | "namespace"]) {
             return None;
         }
         if self.replaced.contains(&path.pointer) {
-            self.leave_to_outcome(path, value);
             return None;
         }
-        // A load balancer has node ports, too.
-        if freedom == Freedom::New && path.fields == ["spec", "type"] && *value == "NodePort" {
-            return Some(json!({"$oneOf": ["NodePort", "LoadBalancer"]}));
+        if let Some(pattern) = exposing_type(&path.fields, value).filter(|_| freedom == Freedom::New) {
+            return Some(pattern);
         }
         let leeway = self.leeway(&path.fields, value);
         let is_own_name = leeway.is_some() && path.fields.last() == Some(&"name");
         if !is_own_name && let Some(other) = referred(self.object, &path.fields, parent, self.objects) {
             return Some(other.name_in_checks().into());
         }
-        let is_feature = self.object.has_free_values && is_feature(&path.fields, value);
         match (leeway, freedom) {
             (None, _) | (Some(Leeway::Program), Freedom::Kept) | (_, Freedom::Edited) => {
-                self.pattern(path, value, freedom).or_else(|| is_feature.then(any_value))
+                self.pattern(path, value, freedom)
             }
-            (Some(Leeway::Content), _) if self.object.has_free_values && !is_feature => {
-                self.offer(Topic::Keys(path.topic()), path, any_value());
-                self.leave_free(path, value);
-                None
-            }
-            (Some(Leeway::Content), _) => {
-                self.leave_free(path, value);
-                Some(any_value())
-            }
-            (Some(Leeway::Arbitrary | Leeway::Program), _) => {
-                self.leave_free(path, value);
-                None
-            }
+            (Some(Leeway::Content), _) => Some(any_value()),
+            (Some(Leeway::Arbitrary | Leeway::Program), _) => None,
         }
     }
 
-    fn list_pattern<'a>(&mut self, path: &Path<'a>, items: &'a [Value], freedom: Freedom) -> Option<Value> {
+    fn list_pattern<'a>(&self, path: &Path<'a>, items: &'a [Value], freedom: Freedom) -> Option<Value> {
         // A pod needs its containers, even if nothing in them is checked.
         let needs_every_item = match path.fields.last() {
             Some(&"containers") => items.len() > self.implied_containers,
@@ -198,32 +135,6 @@ impl<'o> PatternBuilder<'o> {
         (!patterns.is_empty()).then(|| patterns.into())
     }
 
-    /// Makes a value optional, because students may choose it.
-    pub fn leave_free(&mut self, path: &Path<'_>, value: &Value) {
-        self.offer(Topic::Values(path.topic()), path, without_templates(value));
-    }
-
-    /// Makes a value optional, because another goal checks its effect.
-    pub fn leave_to_outcome(&mut self, path: &Path<'_>, value: &Value) {
-        self.offer(Topic::Wording(path.topic()), path, without_templates(value));
-    }
-
-    fn offer(&mut self, topic: Topic, path: &Path<'_>, pattern: Value) {
-        self.optional.entry(topic).or_default().insert(path.pointer.clone(), pattern);
-    }
-
-    /// Whether another value would make the object do something else, and no outcome shows it.
-    fn is_decisive(&self, fields: &[&str], value: &Value) -> bool {
-        match (self.object.kind.as_str(), fields) {
-            // These decide who can reach a Service, and whether it balances at all.
-            ("Service", ["spec", "type"]) => *value != "ClusterIP",
-            ("Service", ["spec", "clusterIP"]) => *value == "None",
-            // A policy or a role is nothing but its rules.
-            ("NetworkPolicy", ["spec", ..]) | ("Role" | "ClusterRole", ["rules", ..]) => true,
-            _ => false,
-        }
-    }
-
     /// Returns the reason why a field may differ from the solution's, if there is one.
     fn leeway(&self, fields: &[&str], value: &Value) -> Option<Leeway> {
         match (self.object.kind.as_str(), fields) {
@@ -232,7 +143,7 @@ impl<'o> PatternBuilder<'o> {
             ("Secret", ["data", _]) => Some(Leeway::Content),
             ("ConfigMap", ["data", _]) => {
                 let is_mounted = self.objects.iter().any(|workload| mounts(workload, self.object));
-                (is_mounted || self.object.has_free_values).then_some(Leeway::Content)
+                is_mounted.then_some(Leeway::Content)
             }
             ("Service", ["spec", "ports", "name" | "nodePort"]) => Some(Leeway::Arbitrary),
             ("Service", ["spec", "ports", "port"]) => self.has_free_port().then_some(Leeway::Arbitrary),
@@ -279,20 +190,14 @@ impl<'o> PatternBuilder<'o> {
 }
 
 /// The pattern for a field that only has to be there.
-fn any_value() -> Value {
+pub(super) fn any_value() -> Value {
     json!({"$not": null})
 }
 
-/// Whether a field turns on a behavior that a running pod does not show: it is watched, it is placed, or it keeps its data.
-fn is_feature(fields: &[&str], value: &Value) -> bool {
-    let is_empty = value.entries().is_empty() && value.items().is_empty();
-    !is_empty
-        && matches!(
-            fields,
-            [.., "containers", "livenessProbe" | "readinessProbe" | "startupProbe"]
-                | [.., "containers", "lifecycle", _]
-                | [.., "spec", "affinity" | "topologySpreadConstraints" | "volumeClaimTemplates"]
-        )
+/// Returns the pattern for a Service with node ports, which a load balancer has too.
+pub(super) fn exposing_type(fields: &[&str], value: &Value) -> Option<Value> {
+    (fields == ["spec", "type"] && *value == "NodePort")
+        .then(|| json!({"$oneOf": ["NodePort", "LoadBalancer"]}))
 }
 
 fn leeway_in_container(field: &str) -> Option<Leeway> {

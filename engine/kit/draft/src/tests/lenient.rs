@@ -1,16 +1,21 @@
-//! Lenient drafts: what they require, and the checks that an author can turn on.
+//! Lenient drafts: what they require, and the facts that a decision can turn into checks.
 
 use labkit_replay::{grade, trusted};
 
-use super::{Drafted, SHOP, drafted_as, manifests};
-use crate::{Strictness, Work};
+use super::{Drafted, SHOP, demonstration, drafted_as, manifests};
+use crate::{DraftError, Strictness, Work, draft, workers_of_kind_config};
 
-/// The solution must earn all points, even if all optional checks are on.
+/// The solution must earn all points, and meet all facts.
 #[track_caller]
 fn lenient(solution: &str) -> Drafted {
     let drafted = drafted_as(Strictness::Lenient, Work::default(), manifests(solution), None);
     let whole = drafted.with("");
-    assert!(grade(&whole.lab, &whole.lab.solution, &trusted("solution", 1)).passed(), "{}", whole.yaml);
+    assert_eq!(
+        grade(&whole.lab, &whole.lab.solution, &trusted("solution", 1)).failed(),
+        [""; 0],
+        "{}",
+        whole.yaml
+    );
     drafted
 }
 
@@ -28,15 +33,15 @@ fn ingress(paths: &[(&str, &str)]) -> String {
 }
 
 #[test]
-fn a_value_is_free_until_its_check_is_turned_on() {
+fn a_value_is_free_until_its_fact_becomes_a_check() {
     let lab = lenient(SHOP);
     for (ours, theirs, id) in [
-        ("replicas: 2", "replicas: 1", "deployment-has-replicas"),
-        ("value: fast", "value: slow", "deployment-has-env"),
-        ("resources: {limits: {memory: 64Mi}}", "resources: {}", "deployment-has-resources-keys"),
+        ("replicas: 2", "replicas: 1", "deployment-replicas"),
+        ("value: fast", "value: slow", "deployment-env-mode"),
+        ("64Mi", "1Gi", "deployment-resources-limits-memory"),
         ("/srv/html", "/srv", "deployment-mounts-configmap-at"),
-        ("index.html", "home.html", "configmap-has-data-keys"),
-        ("name: front", "name: entry", "service-has-metadata-name"),
+        ("index.html", "home.html", "configmap-has-data-index-html"),
+        ("name: front", "name: entry", "service-name"),
     ] {
         let work = SHOP.replace(ours, theirs);
         lab.check_manifests(&work, &[]);
@@ -64,8 +69,8 @@ fn thorough_a_probe_and_the_type_of_a_service_are_required() {
         .replace("spec: {selector: {app: shop }", "spec: {type: NodePort, selector: {app: shop }");
     let lab = lenient(&solution);
     lab.check_manifests(&solution.replace("tcpSocket", "httpGet"), &[]);
-    lab.check_manifests(&solution.replace(probe, "env: []"), &["deployment-values"]);
-    lab.check_manifests(&solution.replace("NodePort", "ClusterIP"), &["service-values"]);
+    lab.check_manifests(&solution.replace(probe, "env: []"), &["deployment-has-readiness-probe"]);
+    lab.check_manifests(&solution.replace("NodePort", "ClusterIP"), &["service-type"]);
 }
 
 #[test]
@@ -76,12 +81,13 @@ fn variables_and_shared_volumes_may_have_any_name_and_path() {
          env: [{name: PASSWORD, valueFrom: {secretKeyRef: {name: db, key: password}}}]}, \
         {name: reader, image: example/reader, volumeMounts: [{name: a, mountPath: /in, readOnly: true}]}]}}";
     let lab = lenient(solution);
-    lab.has(&["{mountPath: /in, readOnly: true}"]);
+    lab.with("pod-volume-mounts-read-only")
+        .check_manifests(&solution.replace("true", "false"), &["pod-volume-mounts-read-only"]);
     let other = solution.replace("/out", "/log").replace("PASSWORD", "PASS").replace("password", "word");
     lab.check_manifests(&other, &[]);
-    lab.with("pod-reads-secret-as")
-        .with("pod-shares-at")
-        .check_manifests(&other, &["pod-shares-at", "pod-reads-secret-as"]);
+    for id in ["pod-reads-secret-as", "pod-shares-at"] {
+        lab.with(id).check_manifests(&other, &[id]);
+    }
     lab.check_manifests(
         &solution.replace("name: a, mountPath: /in", "name: b, mountPath: /in"),
         &["pod-shares"],
@@ -123,4 +129,86 @@ fn thorough_a_helper_pod_and_objects_that_lead_nowhere_are_not_required() {
     let lab = lenient(&format!("{SHOP}{extras}{}", ingress(&[("/", "gone")])));
     lab.check_manifests(SHOP, &[]);
     lab.with("pod-runs").check_manifests(SHOP, &["pod-runs"]);
+}
+
+fn web(spec: &str) -> String {
+    format!(
+        "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web}}, spec: {{selector: {{matchLabels: {{app: web}}}}, \
+         template: {{metadata: {{labels: {{app: web}}}}, spec: {{containers: [{{name: web, image: nginx}}], {spec}}}}}}}}}\n"
+    )
+}
+
+#[test]
+fn an_edit_of_the_starter_costs_nothing_and_its_objects_earn_nothing() {
+    let work = |name: &str| {
+        web(&format!("serviceAccountName: {name}"))
+            + &format!("---\n{{apiVersion: v1, kind: ServiceAccount, metadata: {{name: {name}}}}}\n")
+    };
+    let service = "---\n{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}";
+    let starter = manifests(&(web("serviceAccountName: reader") + service));
+    let lab = drafted_as(Strictness::Lenient, starter, manifests(&work("reader")), None);
+    assert_eq!(lab.lab.facts.as_ref().unwrap().drafted, ["deployment-runs", "deployment-account"]);
+    lab.check_manifests(&work("viewer").replace("nginx", "httpd"), &[]);
+    lab.check_manifests(&work("viewer").replacen("viewer", "default", 1), &["deployment-account"]);
+}
+
+#[test]
+fn thorough_a_client_must_get_an_answer() {
+    let client = |host: &str| {
+        let command = format!("[sh, -c, 'while sleep 20; do wget -O- {host}; done']");
+        format!(
+            "{SHOP}---\n{{apiVersion: apps/v1, kind: DaemonSet, metadata: {{name: c}}, spec: {{selector: {{matchLabels: {{a: c}}}}, \
+                 template: {{metadata: {{labels: {{a: c}}}}, spec: {{containers: [{{name: c, image: busybox, command: {command}}}]}}}}}}}}"
+        )
+    };
+    lenient(&client("front")).check_manifests(&client("front.sales"), &["daemonset-is-answered"]);
+}
+
+#[test]
+fn the_cluster_gets_the_nodes_that_the_solution_asks_for() {
+    let lab = drafted_as(
+        Strictness::Lenient,
+        Work::default(),
+        manifests(&web("nodeSelector: {disk: quick}")),
+        None,
+    );
+    lab.has(&["nodes: {count: 3}", "kubectl: label nodes worker3 disk=quick", "id: deployment-runs"]);
+    assert!(!lab.yaml.contains("nginx"), "lab.yaml has a value that it does not require:\n{}", lab.yaml);
+    let config = "{apiVersion: kind.x-k8s.io/v1alpha4, nodes: [{role: control-plane}, {role: worker, labels: {a: b}}, {role: worker}]}";
+    assert_eq!(
+        workers_of_kind_config(config.as_bytes()),
+        Some(vec![[("a".into(), "b".into())].into(), [].into()])
+    );
+}
+
+#[test]
+fn a_solution_that_does_not_run_is_refused_with_its_cause() {
+    let solution = manifests(&web("volumes: [{name: a, persistentVolumeClaim: {claimName: lost}}]"));
+    let Err(DraftError::Other(refusal)) =
+        draft(demonstration(Strictness::Lenient, Work::default(), solution, None))
+    else {
+        panic!("the solution is not refused");
+    };
+    assert!(
+        refusal.en.starts_with("Deployment web does not run") && refusal.en.contains("lost"),
+        "{}",
+        refusal.en
+    );
+}
+
+#[test]
+fn thorough_objects_with_the_names_of_the_solution_cannot_swap_their_roles() {
+    let work = |reader: &str, [first, second]: [&str; 2]| {
+        let account =
+            |name| format!("{{apiVersion: v1, kind: ServiceAccount, metadata: {{name: {name}}}}}\n---\n");
+        account(first)
+            + &account(second)
+            + &format!(
+                "{{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {{name: r}}, \
+             roleRef: {{kind: ClusterRole, name: view}}, subjects: [{{kind: ServiceAccount, name: {reader}}}]}}"
+            )
+    };
+    let lab = lenient(&work("ann", ["ann", "ben"]));
+    lab.check_manifests(&work("two", ["one", "two"]), &[]);
+    lab.check_manifests(&work("ben", ["ann", "ben"]), &["ann-can", "ann-nothing-more"]);
 }

@@ -23,7 +23,6 @@ fn manifests(yaml: &str) -> Work {
 struct Drafted {
     lab: LabFolder,
     yaml: String,
-    files: LabFiles,
     notes: Vec<String>,
 }
 
@@ -31,7 +30,12 @@ fn drafted_with_text(setup: Work, solution: Work, instructions: Option<&str>) ->
     drafted_as(Strictness::Strict, setup, solution, instructions)
 }
 
-fn drafted_as(strictness: Strictness, setup: Work, solution: Work, instructions: Option<&str>) -> Drafted {
+fn demonstration(
+    strictness: Strictness,
+    setup: Work,
+    solution: Work,
+    instructions: Option<&str>,
+) -> Demonstration {
     let task = DemonstratedTask {
         title: "Do the work".to_owned(),
         instructions: instructions.map(str::to_owned),
@@ -39,17 +43,21 @@ fn drafted_as(strictness: Strictness, setup: Work, solution: Work, instructions:
         solution,
         ..DemonstratedTask::default()
     };
-    let demonstration = Demonstration {
+    Demonstration {
         name: "made".to_owned(),
         language: Language::En,
         cluster: None,
+        workers: Vec::new(),
         strictness,
         tasks: vec![task],
-    };
-    let draft = draft(demonstration).unwrap();
+    }
+}
+
+fn drafted_as(strictness: Strictness, setup: Work, solution: Work, instructions: Option<&str>) -> Drafted {
+    let draft = draft(demonstration(strictness, setup, solution, instructions)).unwrap();
     let yaml = String::from_utf8(draft.files["lab.yaml"].clone()).unwrap();
     let lab = load_lab(&MemoryFiles(draft.files.clone()), "").unwrap();
-    Drafted { lab, yaml, files: draft.files, notes: draft.notes.into_iter().map(|note| note.en).collect() }
+    Drafted { lab, yaml, notes: draft.notes.into_iter().map(|note| note.en).collect() }
 }
 
 /// The solution must earn all points, and doing nothing none.
@@ -83,15 +91,16 @@ impl Drafted {
         assert_eq!(self.failed_checks(yaml.split("---\n").map(step).collect()), failed, "{}", self.yaml);
     }
 
-    /// The lab after the author has turned on the optional checks whose ids begin with this.
+    /// The lab with the facts whose ids begin with this as further checks.
     #[track_caller]
     fn with(&self, id: &str) -> Drafted {
-        let yaml = self.yaml.replace(&format!("# - {{id: {id}"), &format!("- {{id: {id}"));
-        assert_ne!(yaml, self.yaml, "{id}");
-        let mut files = self.files.clone();
-        files.insert("lab.yaml".to_owned(), yaml.clone().into_bytes());
-        let lab = load_lab(&MemoryFiles(files.clone()), "").unwrap();
-        Drafted { lab, yaml, files, notes: Vec::new() }
+        let mut lab = self.lab.clone();
+        let facts = lab.facts.as_mut().unwrap();
+        let added: Vec<Value> =
+            facts.facts.iter().filter(|fact| fact["id"].as_str().unwrap().starts_with(id)).cloned().collect();
+        assert!(!added.is_empty(), "{id}\n{}", facts.to_yaml(Language::En));
+        facts.facts = added;
+        Drafted { lab: lab.with_facts().unwrap(), yaml: self.yaml.clone(), notes: Vec::new() }
     }
 
     #[track_caller]
@@ -129,12 +138,7 @@ spec:
 #[test]
 fn students_choose_names_labels_and_programs() {
     let lab = drafted(Work::default(), manifests(SHOP));
-    lab.has(&[
-        "cluster: local\n",
-        "deployment: deployments -A",
-        "# - {id: deployment-has-image,",
-        "limits: {memory: 64Mi}",
-    ]);
+    lab.has(&["cluster: local\n", "deployment: deployments -A"]);
     let choices = [
         ("shop", "store"),
         ("page", "site"),
@@ -207,7 +211,6 @@ fn a_repair_is_graded_by_its_outcome() {
     ]);
     let repair = r#"patch service web -p '{"spec":{"ports":[{"port":80,"targetPort":80}]}}'"#;
     let lab = drafted(setup, commands(&[repair]));
-    lab.has(&["# - {id: service-has-exact-ports,", "ports: [{targetPort: 80}]"]);
     lab.check(&["delete service web", "create service clusterip web --tcp=80"], &[]);
     lab.check(&["rollout restart deployment web"], &["service-answers", "service-intact"]);
 }

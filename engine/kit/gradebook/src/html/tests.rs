@@ -29,6 +29,8 @@ fn graded(student: &str, seed: u64, wrong: &[&str], steps: &[&str]) -> GradedSub
     let tries =
         Tries { count: 2, counted: 0, wrong: wrong.iter().map(|answer| (*answer).to_owned()).collect() };
     let work = Work {
+        deviations: Vec::new(),
+        pods: Vec::new(),
         steps: steps.iter().map(step).collect(),
         steps_total: steps.len(),
         hints: [("put".to_owned(), 3)].into(),

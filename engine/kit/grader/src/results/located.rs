@@ -11,7 +11,7 @@ use labkit_submissions::names::student_of_file;
 use labkit_submissions::printable::readable;
 use labkit_text::text;
 
-use super::{SUBMISSIONS, StoredReport};
+use super::{StoredReport, kept_path};
 
 /// The path of a student's submission, with what is known about the student.
 #[derive(Debug)]
@@ -35,7 +35,7 @@ impl LocatedSubmission {
     pub fn in_grades(out: &Path, lab: &str, student: &str) -> Result<LocatedSubmission, Failure> {
         let name = file_name(student);
         for folder in [out.join(folder_name(lab)), out.to_owned()] {
-            let path = folder.join(SUBMISSIONS).join(format!("{name}.zip"));
+            let path = kept_path(&folder, student);
             let stored: Option<StoredReport> = read_if_valid(&folder.join(format!("reports/{name}.json")));
             let Some(stored) = stored.filter(|stored| stored.made_with.lab == lab && path.is_file()) else {
                 continue;

@@ -35,7 +35,7 @@ use labkit_submissions::kept::Kept;
 use labkit_text::Language;
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::acceptance;
 use crate::class::{StudentSubmission, add_class_ids, set_times};
@@ -103,6 +103,8 @@ struct MadeWith {
     release: Release,
     lab: String,
     lab_digest: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    facts_digest: Option<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     scripts: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -200,6 +202,10 @@ impl Results {
             release: Release::current(),
             lab: lab.name().to_owned(),
             lab_digest: format!("{:016x}", lab.digest()),
+            facts_digest: lab
+                .facts
+                .as_ref()
+                .map(|facts| format!("{:016x}", fnv1a(json!(facts).to_string().as_bytes()))),
             scripts: options.scripts,
             replay_only: options.replay_only,
             full_reports: options.full_reports,
@@ -436,7 +442,7 @@ impl Results {
     }
 
     fn kept_path(&self, student: &str) -> PathBuf {
-        self.folder().join(SUBMISSIONS).join(format!("{}.zip", file_name(student)))
+        kept_path(self.folder(), student)
     }
 
     fn write_gradescope(&self, graded: &GradedSubmission) -> io::Result<()> {
@@ -460,6 +466,11 @@ impl Results {
     fn write_all(&self, changes: Vec<FileChange>) -> io::Result<()> {
         self.output.write(self.folder(), changes)
     }
+}
+
+/// The copy of a student's submission in the folder of a lab's results.
+pub(crate) fn kept_path(folder: &Path, student: &str) -> PathBuf {
+    folder.join(SUBMISSIONS).join(format!("{}.zip", file_name(student)))
 }
 
 fn submission_time(source: Option<&Source>) -> Option<&str> {

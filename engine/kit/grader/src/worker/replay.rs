@@ -8,6 +8,7 @@ use labkit_replay::{GradeOptions, Grading, Keep, grade, refused_manifests, summa
 use labkit_reports::report::Report;
 use labkit_text::text;
 
+use crate::deviations::{self, Model};
 use crate::doubts::of_replay::Replayed;
 use crate::grade_result::Replay;
 use crate::limits::{self, Limits};
@@ -41,7 +42,10 @@ pub(super) fn replay(
     report.warnings.extend(refused_manifests(&report, submission));
     let picture = player::pack(&excerpt);
     let mut work = summarize_work(lab, submission, &report);
-    if report.passed()
+    if let Some(model) = model(lab, limits) {
+        renew_cpu_time(limits);
+        model.compare(submission, &report, &mut work);
+    } else if report.passed()
         && let Some(solution) = solution_objects(lab, limits)
     {
         work.differences = solution.differences(&observation);
@@ -61,8 +65,9 @@ pub(super) fn replay(
         grade(lab, submission, options)
     };
     let aliases = &request.assignment.aliases;
-    let questions =
+    let mut questions =
         Replayed { lab, submission, report: &report, aliases, is_as_played, replay: &replay }.questions();
+    questions.extend(deviations::question(lab, &work, report.points));
     if !request.full_report {
         report.abridge();
     }
@@ -85,6 +90,16 @@ fn solution_objects(lab: &LabFolder, limits: Limits) -> Option<&'static Solution
         SolutionObjects::of(lab)
     };
     OBJECTS.get_or_init(replay).as_ref()
+}
+
+/// Like [`solution_objects`], for a lab with facts.
+fn model(lab: &LabFolder, limits: Limits) -> Option<&'static Model> {
+    static MODEL: OnceLock<Option<Model>> = OnceLock::new();
+    let replay = || {
+        renew_cpu_time(limits);
+        Model::of(lab)
+    };
+    MODEL.get_or_init(replay).as_ref()
 }
 
 /// Replays a submission with the variants that the student worked on. Returns the points if they exceed the report's.

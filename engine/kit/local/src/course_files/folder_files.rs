@@ -35,7 +35,7 @@ impl Files for FolderFiles {
         let Ok(entries) = fs::read_dir(self.root.join(folder)) else { return Vec::new() };
         let names = entries.flatten().take(ENTRIES_MAX);
         let names = names.map(|entry| entry.file_name().to_string_lossy().into_owned());
-        let lists_hidden = is_in_submission(folder);
+        let lists_hidden = has_manifests(folder);
         let is_listed = |name: &String| !name.starts_with('.') || (lists_hidden && !is_left_by_tool(name));
         let mut names: Vec<String> = names.filter(is_listed).collect();
         names.sort();
@@ -47,10 +47,11 @@ impl Files for FolderFiles {
     }
 }
 
-/// Whether a folder is a part of one of a lab's own submissions. Like homework, they can have manifests in hidden folders.
-fn is_in_submission(folder: &str) -> bool {
+/// Whether a folder is a part of a lab's setup or of one of its own submissions. Like homework, they can have manifests in hidden folders.
+fn has_manifests(folder: &str) -> bool {
     let mut parents = folder.rsplit('/').skip(1);
-    folder.split('/').any(|name| name == "solution") || parents.any(|name| name == "right" || name == "wrong")
+    folder.split('/').any(|name| name == "solution" || name == "setup")
+        || parents.any(|name| name == "right" || name == "wrong")
 }
 
 /// Reads a regular file of limited size. Refuses paths and links that lead out of `root`.

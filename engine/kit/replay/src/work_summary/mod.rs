@@ -45,7 +45,7 @@ pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report)
         is_only_source: played.is_none() && has_only_programs,
         fingerprint: fingerprint::of(lab, submission, report),
         variants: variants.iter().map(|(name, value)| (name.clone(), plain_text(value))).collect(),
-        differences: Vec::new(),
+        ..Work::default()
     }
 }
 

@@ -41,6 +41,8 @@ pub enum Doubt {
     SearchLimit,
     /// The encoding of a file or a name was guessed, and a wrong guess could explain lost points.
     GuessedEncoding,
+    /// The work differs from the solution of a drafted assignment in a way that no decision covers.
+    UndecidedDifferences,
 }
 
 /// A doubt about one piece of work.
@@ -95,7 +97,7 @@ pub enum Stake {
 }
 
 impl Doubt {
-    pub const ALL: [Doubt; 14] = [
+    pub const ALL: [Doubt; 15] = [
         Doubt::TwoSubmissions,
         Doubt::UnknownTime,
         Doubt::NoDeadline,
@@ -110,6 +112,7 @@ impl Doubt {
         Doubt::ImageNotPulled,
         Doubt::SearchLimit,
         Doubt::GuessedEncoding,
+        Doubt::UndecidedDifferences,
     ];
 
     /// The name on the command line and in JSON.
@@ -120,7 +123,7 @@ impl Doubt {
 
     /// Whether one decision holds for all work in a lab, including work that arrives later.
     pub fn is_about_lab(self) -> bool {
-        matches!(self, Doubt::NoDeadline | Doubt::ProgramNotRun)
+        matches!(self, Doubt::NoDeadline | Doubt::ProgramNotRun | Doubt::UndecidedDifferences)
     }
 
     /// Returns the id of a question. `about` identifies the author and the work.
@@ -173,6 +176,9 @@ impl Doubt {
             ),
             Doubt::GuessedEncoding => text!(
                 "labkit has guessed an encoding, and a wrong guess could have cost points. If a text or a name is garbled, convert it to UTF-8 and grade again. Otherwise, which points count?"
+            ),
+            Doubt::UndecidedDifferences => text!(
+                "The work differs from the solution, and labkit cannot tell whether your task allows that. To decide by a few examples, grade this lab with --out and --desk. Or do the drafted checks count as they are?"
             ),
         }
     }

@@ -273,6 +273,8 @@ pub struct StepReport {
 pub enum StepKind {
     /// An HTTP request to the API server.
     Request,
+    /// Applies a manifest.
+    Manifest,
     /// Stops or starts a component.
     Power,
     ClockJump,

@@ -7,6 +7,7 @@ use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::deviation::Deviation;
 use super::difference::Difference;
 use crate::copies::Fingerprint;
 use crate::exam_attempt::ExamAttempt;
@@ -36,9 +37,15 @@ pub struct Work {
     /// The values of the variants that it was graded with.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub variants: BTreeMap<String, String>,
-    /// How its objects differ from those of the solution, if it has full marks.
+    /// How its objects differ from those of the solution, if it has full marks in a lab without facts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub differences: Vec<Difference>,
+    /// The checks and the facts that it fails, in a lab with facts.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub deviations: Vec<Deviation>,
+    /// The name, the status and the node of its pods, in a lab with facts.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub pods: Vec<[String; 3]>,
 }
 
 /// An answer that a person grades.

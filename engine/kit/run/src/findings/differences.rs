@@ -25,7 +25,9 @@ pub fn facts_of_differences(object: &Value, differences: &[Difference]) -> Vec<F
 /// States a field beside its wanted value, if that is known. The data of a Secret is decoded.
 pub fn field_fact(object: &Value, path: &str, found: Option<&Value>, wanted: Option<&Value>) -> Fact {
     let label = if path.is_empty() { String::new() } else { format!(".{path}") };
-    if object["kind"] == "Secret" && path.starts_with("data.") {
+    // If an author has forgotten to encode the wanted value, the decoded one would seem to equal it.
+    let is_plain = wanted.and_then(Value::as_str).is_some_and(|text| BASE64_STANDARD.decode(text).is_err());
+    if object["kind"] == "Secret" && path.starts_with("data.") && !is_plain {
         let label = text!("{label} (decoded)");
         return Fact { wanted: wanted.map(decoded), ..Fact::of_field(label, found.map(decoded)) };
     }
@@ -140,6 +142,7 @@ mod tests {
             json!({"data": {"word": "dGVhCg=="}}),
             r#".data.word (decoded): "tea\n" (wanted "tea")"#,
         );
+        check("Secret", json!({"data": {"word": "tea"}}), wanted(), r#".data.word: "dGVh" (wanted "tea")"#);
         check("Secret", wanted(), json!({}), r#".data.word (decoded): nothing (wanted "tea")"#);
         check(
             "Secret",

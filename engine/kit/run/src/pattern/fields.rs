@@ -4,7 +4,7 @@ use labkit_api::Quantity;
 use labkit_api::cron_schedule::CronSchedule;
 use labkit_api::json::Json;
 use labkit_cluster::node::ImageName;
-use serde_json::Value;
+use serde_json::{Map, Value, json};
 
 /// Fields whose value is a quantity, or a map from resources to quantities. Elsewhere, `1.20` is not the same as `1.2`.
 const QUANTITY_FIELDS: [&str; 18] = [
@@ -50,6 +50,9 @@ pub(super) fn means_absent(path: &str, value: &Value) -> bool {
     match value {
         Value::Null => true,
         Value::Array(items) => items.is_empty(),
+        Value::String(text) if name == "operator" && parent.starts_with("tolerations[") => {
+            text.is_empty() || text == "Equal"
+        }
         // An empty class turns the default class off, and a label can have an empty value.
         Value::String(text) => {
             text.is_empty()
@@ -70,7 +73,7 @@ pub(super) fn means_absent(path: &str, value: &Value) -> bool {
 /// Whether a mapping only groups fields. The mere presence of others, such as `emptyDir` or a probe, has a meaning.
 pub(super) fn only_groups_fields(path: &str) -> bool {
     matches!(field_name(path), "metadata" | "spec" | "status" | "affinity")
-        || means_absent(path, &Value::Object(serde_json::Map::new()))
+        || means_absent(path, &Value::Object(Map::new()))
 }
 
 /// Whether an empty mapping stands for everything here, so that any content would narrow it.
@@ -78,6 +81,28 @@ pub(super) fn empty_selects_all(path: &str) -> bool {
     let (parent, name) = last_names(path);
     matches!(name, "podSelector" | "namespaceSelector" | "objectSelector")
         || (parent == "spec" && (name.starts_with("ingress[") || name.starts_with("egress[")))
+}
+
+/// Returns a selector in which each requirement of one value is both a label and an expression. `None` for other mappings.
+pub(super) fn respelled_selector(selector: &Map<String, Value>) -> Option<Map<String, Value>> {
+    if selector.is_empty() || selector.keys().any(|name| name != "matchLabels" && name != "matchExpressions")
+    {
+        return None;
+    }
+    let mut labels = selector.get("matchLabels").and_then(Value::as_object).cloned().unwrap_or_default();
+    let mut expressions = selector.get("matchExpressions").map_or(&[][..], Json::items).to_vec();
+    let of_labels: Vec<Value> =
+        labels.iter().map(|(key, value)| json!({"key": key, "operator": "In", "values": [value]})).collect();
+    for expression in expressions.iter().filter(|expression| expression["operator"] == "In") {
+        if let [value] = expression["values"].items() {
+            labels.insert(expression["key"].text().to_owned(), value.clone());
+        }
+    }
+    expressions.extend(of_labels);
+    Some(Map::from_iter([
+        ("matchLabels".to_owned(), labels.into()),
+        ("matchExpressions".to_owned(), expressions.into()),
+    ]))
 }
 
 /// Whether the position of an item in its list matters. Long flags can be in any order.

@@ -11,7 +11,7 @@ mod tests;
 use labkit_api::json::Json;
 use serde_json::{Map, Value};
 
-use fields::{empty_selects_all, means_absent, only_groups_fields, scalars_equal};
+use fields::{empty_selects_all, means_absent, only_groups_fields, respelled_selector, scalars_equal};
 pub(crate) use operators::Operator;
 use operators::searches_text;
 
@@ -70,6 +70,14 @@ impl Comparison {
                 conditions_hold(path, fields, actual)
             }
             (Value::Object(fields), Some(Value::Object(found))) => {
+                if let Some(respelled) = respelled_selector(found)
+                    && fields
+                        .iter()
+                        .all(|(name, field)| matches_at(&child_path(path, name), field, respelled.get(name)))
+                    && !fields.is_empty()
+                {
+                    return self.fields(path, fields, &respelled);
+                }
                 if !(fields.is_empty() && empty_selects_all(path)) {
                     return self.fields(path, fields, found);
                 }

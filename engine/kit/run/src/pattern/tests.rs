@@ -66,6 +66,21 @@ fn managed_fields_are_compared_by_their_owner() {
 }
 
 #[test]
+fn selectors_and_tolerations_are_compared_by_their_meaning() {
+    let labels = |app: &str| json!({"labelSelector": {"matchLabels": {"app": app}}});
+    let expression = |apps: &[&str]| json!({"labelSelector": {"matchExpressions": [{"key": "app", "operator": "In", "values": apps}]}});
+    check(labels("web"), expression(&["web"]), &[]);
+    check(expression(&["web"]), labels("web"), &[]);
+    assert!(!matches_at("", &labels("web"), Some(&expression(&["web", "db"]))));
+    assert!(!matches_at("", &expression(&["web"]), Some(&labels("db"))));
+    check(
+        json!({"tolerations": [{"key": "a", "operator": "Equal"}]}),
+        json!({"tolerations": [{"key": "a"}]}),
+        &[],
+    );
+}
+
+#[test]
 fn lists_are_sets() {
     check(json!(["b"]), json!(["a", "b"]), &[]);
     check(json!(["c"]), json!(["a"]), &[r#"[0]: "c" != ["a"]"#]);

@@ -133,6 +133,7 @@ fn record_pending(run: &Arc<Run>, mut report: StepReport, task: JoinHandle<StepR
 fn kind_of(step: &Step) -> StepKind {
     match step {
         Step { request: Some(_), .. } => StepKind::Request,
+        Step { apply: Some(_), .. } => StepKind::Manifest,
         Step { stop: Some(_), .. } | Step { start: Some(_), .. } => StepKind::Power,
         Step { fast_forward: Some(_), .. } => StepKind::ClockJump,
         Step { wait: Some(Wait::Until { .. }), .. } => StepKind::WaitUntil,

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::ContainerStatus;
+use labkit_cluster::{Call, CallEnd};
 use labkit_notation::objects::ObjectRef;
 use labkit_objects::kinds::{Pod, Service};
 use labkit_run::findings::bounds::like;
@@ -31,7 +32,8 @@ with_pod_traits! {
         /// Pods, or a workload, a Service or a node with its pods. The default is the check's `of`.
         #[serde(default, skip_serializing_if = "ObjectRef::is_missing")]
         pub of: ObjectRef,
-        /// The state of the pods. Restarted means since the start of the task or the trial.
+        /// The state of the pods. Restarted means since the start of the task or the trial. Answered means that another
+        /// pod has answered the latest request that the pod has sent to it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub are: Option<PodState>,
         /// The number of objects that must match. By default, all must match, and there must be one.
@@ -53,6 +55,7 @@ pub enum PodState {
     Running,
     Ready,
     Restarted,
+    Answered,
     Succeeded,
     Failed,
     Terminating,
@@ -69,6 +72,9 @@ impl PodState {
             PodState::Restarted => {
                 let mut containers = pod.status().container_statuses.iter().flatten();
                 containers.any(|container| has_restarted(container, run.task_start_date()))
+            }
+            PodState::Answered => {
+                run.simulation().calls_of(pod.uid()).iter().any(|call| is_answered(call, pod))
             }
             PodState::Succeeded => pod.phase() == "Succeeded",
             PodState::Failed => pod.phase() == "Failed",
@@ -87,11 +93,22 @@ impl PodState {
             PodState::Restarted => {
                 vec![Fact::new(text!("new restarts"), 0).wanting(Amount::SOME.wanted()), status()]
             }
+            PodState::Answered => {
+                vec![Fact::new(text!("answered requests"), 0).wanting(Amount::SOME.wanted())]
+            }
             _ => vec![status().wanting(Datum::plain(format!("{self:?}")))],
         };
-        let is_stuck = matches!(self, PodState::Scheduled | PodState::Succeeded);
+        let is_stuck = matches!(self, PodState::Scheduled | PodState::Answered | PodState::Succeeded);
         Finding { stuck: is_stuck.then(|| ObjectRef::of(&pod.json)), ..about(&pod.json, facts) }
     }
+}
+
+/// Lookups of names, and requests of a pod to itself, do not count.
+fn is_answered(call: &Call, pod: &Pod) -> bool {
+    let destination = call.sent.destination;
+    matches!(call.end, CallEnd::Answered | CallEnd::Http(..400))
+        && !destination.is_loopback()
+        && pod.status().pod_ip != Some(destination.to_string())
 }
 
 fn has_restarted(container: &ContainerStatus, since: Timestamp) -> bool {
@@ -102,11 +119,11 @@ fn has_restarted(container: &ContainerStatus, since: Timestamp) -> bool {
 
 impl CheckVerb for Pods {
     fn is_portable(&self) -> bool {
-        true
+        self.are != Some(PodState::Answered)
     }
 
     fn input(&self) -> Input {
-        Input::State
+        if self.are == Some(PodState::Answered) { Input::Containers } else { Input::State }
     }
 
     fn sort(&self) -> Sort {

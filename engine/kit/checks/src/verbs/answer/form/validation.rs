@@ -9,7 +9,11 @@ use super::{AnswerForm, AnswerType, shapes};
 impl AnswerForm {
     pub fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         if let Some(field) = self.missing_field() {
-            validator.report(at, text!("this form needs `{field}`"));
+            let message = match field {
+                "shape" => text!("this form needs a `shape` such as `shape: word`, or a `pattern`"),
+                _ => text!("this form needs `{field}`"),
+            };
+            validator.report(at, message);
         }
         for field in self.surplus_fields() {
             validator.report(&format!("{at}/{field}"), text!("`{field}` does not fit the rest of this form"));

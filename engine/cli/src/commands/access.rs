@@ -1,4 +1,4 @@
-//! Decides who may use `labkit book serve`. Every user of this computer can reach its port, and so can every web site
+//! Decides who may use `labkit book serve` and the desk. Every user of this computer can reach its port, and so can every web site
 //! that is open in a browser here. The pages therefore require a local `Host` and `Origin`. The running lab and the
 //! lecturer's book also require the token from the printed address.
 //!
@@ -39,10 +39,7 @@ impl Token {
         let pairs = self.0.bytes().zip(given.bytes());
         let difference = pairs.fold(0, |bits, (expected, actual)| bits | (expected ^ actual));
         let is_equal = difference == 0 && given.len() == self.0.len();
-        allow_if(
-            is_equal,
-            "The token is missing or wrong. Open the address that labkit book serve printed.\n",
-        )
+        allow_if(is_equal, "The token is missing or wrong. Open the address that labkit has printed.\n")
     }
 }
 

@@ -1,0 +1,108 @@
+//! Grading by example: `labkit grade --desk` in a terminal. `tests/browser/desk.test.js` has the page.
+
+use std::io::Write;
+use std::process::Stdio;
+
+use crate::home::{CommandOutput, Home};
+
+const MODEL: &str =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: menu}\ndata:\n  tea: '4'\n  cake: '6'\n";
+const GRADE: [&str; 5] = ["grade", "./menu", "class", "--out", "out"];
+
+/// The task leaves the name and the price of cake free.
+fn class() -> Home {
+    let home = Home::new();
+    home.write("model.yaml", MODEL);
+    let cluster = "{etcd: {members: 1}, apiServer: {}}";
+    home.run(&["new", "lab", "menu", "--solution", "model.yaml", "--cluster", cluster]).exits_with(0);
+    let own_name = MODEL.replace("menu", "list");
+    for (student, work) in [
+        ("same", MODEL.to_owned()),
+        ("name", own_name.clone()),
+        ("both", own_name.replace('6', "7")),
+        ("dear", MODEL.replace('4', "9")),
+        ("free", own_name.replace('4', "0")),
+    ] {
+        home.write(&format!("class/{student}/menu.yaml"), work);
+    }
+    home
+}
+
+#[track_caller]
+fn at_desk(home: &Home, answers: &str) -> CommandOutput {
+    let mut command = home.command(&[&GRADE[..], &["--resume", "--desk=terminal"]].concat());
+    let mut desk =
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    desk.stdin.take().unwrap().write_all(answers.as_bytes()).unwrap();
+    CommandOutput::of(desk.wait_with_output().unwrap()).exits_with(0)
+}
+
+/// Returns the points of each student, in the order of the alphabet. A pending grade has none.
+fn points(home: &Home) -> Vec<String> {
+    let summary: serde_json::Value = serde_json::from_str(&home.read("out/summary.json")).unwrap();
+    let row = |graded: &serde_json::Value| {
+        let points = if graded["isPending"] == true { "-".to_owned() } else { graded["points"].to_string() };
+        format!("{} {points}", graded["student"].as_str().unwrap())
+    };
+    summary["submissions"].as_array().unwrap().iter().map(row).collect()
+}
+
+#[test]
+fn two_decisions_grade_the_class_and_become_checks_and_examples() {
+    let home = class();
+    home.run(&GRADE).exits_with(0).out_has(&["--desk"]);
+    assert_eq!(points(&home), ["both -", "dear -", "free -", "name -", "same 1"]);
+
+    home.write("menu/lab.yaml", home.read("menu/lab.yaml") + "# Mine\n");
+    at_desk(&home, "s both\nr\ns dear\nw 1\n").out_has(&[
+        "tea: '9' (1)",
+        "New check: ConfigMap has data.tea: 4",
+        "5 of 5 grades are final",
+    ]);
+    assert_eq!(points(&home), ["both 2", "dear 1", "free 1", "name 2", "same 2"]);
+    let lab = home.read("menu/lab.yaml");
+    assert!(lab.ends_with("# Mine\n") && !lab.contains("cake"), "{lab}");
+    assert!(home.read("menu/right/example-1/manifests.yaml").contains("list"));
+    assert!(!home.read("menu/facts.yaml").contains("dear"));
+
+    // The next term needs no decision.
+    home.write("next/new/menu.yaml", MODEL.replace("menu", "card").replace('6', "1"));
+    home.run(&["grade", "./menu", "next"]).exits_with(0).out_has(&["2/2"]);
+
+    at_desk(&home, "u\n").out_has(&["No longer a check: ConfigMap has data.tea: 4"]);
+    assert_eq!(points(&home), ["both 1", "dear -", "free -", "name 1", "same 1"]);
+    assert!(!home.path().join("menu/wrong/example-1").exists());
+}
+
+#[test]
+fn a_contradiction_shows_both_submissions_and_one_action_accepts_the_draft() {
+    let home = class();
+    let drafted = home.read("menu/lab.yaml");
+    at_desk(&home, "s dear\nr\ns free\nw 2\ns same\nw\nu\na\n").out_has(&[
+        "right/example-1\n  menu.yaml",
+        "This contradicts your decision about right/example-1",
+        "labkit sees no difference between this submission and a right one",
+    ]);
+    assert_eq!(points(&home), ["both 1", "dear 1", "free 1", "name 1", "same 1"]);
+    assert_eq!(home.read("menu/lab.yaml"), drafted);
+}
+
+#[test]
+fn thorough_an_added_field_and_a_missing_object_can_be_mistakes() {
+    let pod = |more: &str| {
+        format!(
+            "{{apiVersion: v1, kind: Pod, metadata: {{name: web}}, spec: {{containers: [{{name: web, image: nginx{more}}}]}}}}"
+        )
+    };
+    let home = Home::new();
+    home.write("model/.deploy/pod.yaml", pod(""));
+    home.write("starter/.deploy/menu.yaml", MODEL);
+    home.run(&["new", "lab", "menu", "--solution", "model", "--setup", "starter"]).exits_with(0);
+    home.write("class/root/pod.yaml", pod(", securityContext: {privileged: true}"));
+    home.write("class/small/pod.yaml", pod(", resources: {limits: {memory: 64Mi}}"));
+    home.write("class/idle/menu.yaml", MODEL);
+    at_desk(&home, "s root\nw 1\ns small\nr\ns idle\nw\n")
+        .out_has(&["New check: Pod does not set privileged", "[x] Pod web exists"]);
+    assert_eq!(points(&home), ["idle 0", "root 2", "small 3"]);
+    home.run(&["lint", "menu"]).exits_with(0);
+}

@@ -1,0 +1,178 @@
+//! `facts.yaml`: what the solution of a drafted assignment does beyond its checks, and what the instructor has decided about
+//! that. Students do not get this file.
+
+use std::iter::successors;
+
+use labkit_api::json::Json;
+use labkit_notation::document::{to_compact_yaml, to_flow_yaml};
+use labkit_text::{Language, text};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+pub const FACTS_FILE: &str = "facts.yaml";
+
+/// The field of a fact with the id of the fact or check that it details. A check has no such field.
+pub const PART_OF: &str = "partOf";
+
+/// Ends a chain of parts, which an edit can turn into a circle.
+const DEPTH_MAX: usize = 8;
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Facts {
+    /// The task that they belong to.
+    pub task: String,
+    /// The checks that `lab.yaml` has without a decision, and that labkit asks about.
+    pub drafted: Vec<String>,
+    #[serde(default)]
+    pub decisions: Vec<Decision>,
+    /// The checks that `lab.yaml` has or can get.
+    pub facts: Vec<Value>,
+}
+
+/// What the instructor has said about the differences of one submission. They are named by the ids of checks and facts.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Decision {
+    /// The folder of the lab that has the submission, such as `right/example-1`.
+    pub example: String,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mistakes: Vec<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accepted: Vec<String>,
+}
+
+/// What a difference means for a grade.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Ruling<'a> {
+    Open,
+    Accepted(&'a Decision),
+    /// A check that the author has written needs no decision.
+    Mistake(Option<&'a Decision>),
+}
+
+impl Facts {
+    pub fn find(&self, id: &str) -> Option<&Value> {
+        self.facts.iter().find(|fact| fact["id"] == id)
+    }
+
+    /// Returns an id, followed by those that it is a part of.
+    pub fn lineage<'a>(&'a self, id: &'a str) -> impl Iterator<Item = &'a str> {
+        successors(Some(id), |id| self.find(id)?[PART_OF].as_str()).take(DEPTH_MAX)
+    }
+
+    /// A difference is accepted with anything that it is a part of. `is_check` is whether `lab.yaml` has it.
+    pub fn ruling(&self, id: &str, is_check: bool) -> Ruling<'_> {
+        if let Some(decision) = self.decisions.iter().find(|decision| has(&decision.mistakes, id)) {
+            return Ruling::Mistake(Some(decision));
+        }
+        let accepts = |decision: &&Decision| self.lineage(id).any(|id| has(&decision.accepted, id));
+        match self.decisions.iter().find(accepts) {
+            Some(decision) if !is_check => Ruling::Accepted(decision),
+            None if !is_check || has(&self.drafted, id) => Ruling::Open,
+            _ => Ruling::Mistake(None),
+        }
+    }
+
+    /// Returns an earlier decision that a new one contradicts, and the mistake that one of them accepts.
+    pub fn contradiction<'a>(&'a self, new: &'a Decision) -> Option<(&'a Decision, &'a str)> {
+        let accepted_mistake = |strict: &'a Decision, lenient: &Decision| {
+            strict.mistakes.iter().find(|mistake| self.lineage(mistake).any(|id| has(&lenient.accepted, id)))
+        };
+        self.decisions.iter().find_map(|earlier| {
+            let mistake = accepted_mistake(earlier, new).or_else(|| accepted_mistake(new, earlier))?;
+            Some((earlier, mistake.as_str()))
+        })
+    }
+
+    /// Whether the decisions want a check in `lab.yaml`.
+    pub fn requires(&self, id: &str) -> bool {
+        match self.ruling(id, false) {
+            Ruling::Open => has(&self.drafted, id),
+            Ruling::Accepted(_) => false,
+            Ruling::Mistake(_) => true,
+        }
+    }
+
+    /// Stores the definition of a check, and keeps what it is a part of.
+    pub fn define(&mut self, mut check: Value) {
+        match self.facts.iter_mut().find(|fact| fact["id"] == check["id"]) {
+            Some(fact) => {
+                if let Some(whole) = fact.remove(PART_OF) {
+                    check[PART_OF] = whole;
+                }
+                *fact = check;
+            }
+            None => self.facts.push(check),
+        }
+    }
+
+    /// Each fact has one line, so that a decision changes few.
+    pub fn to_yaml(&self, language: Language) -> String {
+        let purpose = text!(
+            "What the solution does, and what you have decided about it. labkit grade --desk edits this file.\nStudents do not get it. Without it, the checks of lab.yaml count as they are."
+        );
+        let mut yaml: String =
+            purpose.in_language(language).lines().map(|line| format!("# {line}\n")).collect();
+        yaml += &to_compact_yaml(
+            &json!({"task": self.task, "drafted": self.drafted, "decisions": self.decisions}),
+        );
+        yaml += if self.facts.is_empty() { "facts: []\n" } else { "facts:\n" };
+        yaml.extend(self.facts.iter().map(|fact| format!("  - {}\n", to_flow_yaml(fact))));
+        yaml
+    }
+}
+
+/// Writes a check of an assignment with one line for each field, so that its titles can be read as a list.
+pub fn check_to_yaml(check: &Value) -> String {
+    check
+        .as_object()
+        .into_iter()
+        .flatten()
+        .map(|(name, value)| format!("{name}: {}\n", to_flow_yaml(value)))
+        .collect()
+}
+
+fn has(ids: &[String], id: &str) -> bool {
+    ids.iter().any(|listed| listed == id)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn decision(example: &str, mistakes: &[&str], accepted: &[&str]) -> Decision {
+        let ids = |ids: &[&str]| ids.iter().map(|id| (*id).to_owned()).collect();
+        Decision { example: example.to_owned(), mistakes: ids(mistakes), accepted: ids(accepted) }
+    }
+
+    fn facts(decisions: Vec<Decision>) -> Facts {
+        let facts =
+            vec![json!({"id": "probe"}), json!({"id": "path", PART_OF: "probe"}), json!({"id": "image"})];
+        Facts { task: "work".to_owned(), drafted: vec!["probe".to_owned()], decisions, facts }
+    }
+
+    #[test]
+    fn only_a_check_of_the_author_needs_no_decision() {
+        let facts = facts(Vec::new());
+        assert_eq!([facts.ruling("probe", true), facts.ruling("image", false)], [Ruling::Open; 2]);
+        assert_eq!(facts.ruling("own", true), Ruling::Mistake(None));
+    }
+
+    #[test]
+    fn the_parts_of_an_accepted_fact_are_accepted() {
+        let facts = facts(vec![decision("right/a", &[], &["probe"])]);
+        assert_eq!(facts.ruling("path", false), Ruling::Accepted(&facts.decisions[0]));
+        assert!(!facts.requires("probe"));
+        let stricter = decision("wrong/b", &["path"], &[]);
+        assert_eq!(facts.contradiction(&stricter), Some((&facts.decisions[0], "path")));
+    }
+
+    #[test]
+    fn a_mistake_cannot_be_accepted_with_its_whole() {
+        let facts = facts(vec![decision("wrong/a", &["path"], &["image"])]);
+        assert!(facts.requires("path") && facts.requires("probe") && !facts.requires("image"));
+        assert!(facts.contradiction(&decision("right/b", &[], &["probe"])).is_some());
+        assert!(facts.contradiction(&decision("wrong/b", &["probe"], &["image"])).is_none());
+    }
+}

@@ -1,0 +1,24 @@
+//! A difference between a submission and the solution of a drafted assignment, about which the instructor can decide.
+
+use labkit_text::Text;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::finding::Finding;
+
+/// Something that the solution does, and a submission does not.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Deviation {
+    /// The id of a check or a fact.
+    pub id: String,
+    /// What the solution does.
+    pub title: Text,
+    pub finding: Finding,
+    /// The checks that fail as a result, and that lapse if it is accepted.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub consequences: Vec<String>,
+    /// The fact, if only this submission has shown the need for it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub new_fact: Option<Value>,
+}
