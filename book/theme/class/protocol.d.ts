@@ -446,7 +446,7 @@ export type Remedy = { kind: "mark" } | { kind: "accept"; version: string } | { 
 };
 
 /** Everything that can keep a grade from being certain, apart from a failure of the grader. */
-export type Doubt = "two-submissions" | "unknown-time" | "no-deadline" | "later-attempt" | "outside-exam" | "shared-variants" | "reported-value" | "uncounted-tries" | "earlier-edition" | "unconfirmed-claim" | "program-not-run" | "image-not-pulled" | "search-limit" | "guessed-encoding";
+export type Doubt = "two-submissions" | "unknown-time" | "no-deadline" | "later-attempt" | "outside-exam" | "shared-variants" | "reported-value" | "uncounted-tries" | "earlier-edition" | "unconfirmed-claim" | "program-not-run" | "image-not-pulled" | "search-limit" | "guessed-encoding" | "undecided-differences";
 
 /** A possible answer to a [`Question`]. */
 export type Reading = {

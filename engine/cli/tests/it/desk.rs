@@ -79,8 +79,8 @@ fn a_contradiction_shows_both_submissions_and_one_action_accepts_the_draft() {
     let home = class();
     let drafted = home.read("menu/lab.yaml");
     at_desk(&home, "s dear\nr\ns free\nw 2\ns same\nw\nu\na\n").out_has(&[
-        "right/example-1\n  menu.yaml",
-        "This contradicts your decision about right/example-1",
+        "dear\n  menu.yaml",
+        "This contradicts your decision about dear",
         "labkit sees no difference between this submission and a right one",
     ]);
     assert_eq!(points(&home), ["both 1", "dear 1", "free 1", "name 1", "same 1"]);

@@ -39,6 +39,8 @@ pub struct Desk {
     /// The ids of the checks in `lab.yaml`.
     checks: Vec<String>,
     class: Vec<(String, Work)>,
+    /// The number of further submissions, on which the grader has failed.
+    not_graded: usize,
     /// The student of each example that is not saved yet.
     new_examples: BTreeMap<String, String>,
 }
@@ -64,10 +66,10 @@ impl Desk {
         else {
             return Err(Failure::failed(text!("{out} has no grades of this lab", out = out.display())));
         };
-        let current = class
+        let (current, others): (Vec<_>, Vec<_>) = class
             .submissions
             .into_iter()
-            .filter(|graded| graded.outcome == Outcome::Graded && !graded.is_outdated);
+            .partition(|graded| graded.outcome == Outcome::Graded && !graded.is_outdated);
         Ok(Desk {
             folder: folder.to_owned(),
             results,
@@ -76,7 +78,11 @@ impl Desk {
             language,
             checks: checks_of(lab, &facts),
             facts,
-            class: current.filter_map(|graded| Some((graded.student, graded.work?))).collect(),
+            not_graded: others
+                .iter()
+                .filter(|graded| graded.outcome.is_pending() || graded.is_outdated)
+                .count(),
+            class: current.into_iter().filter_map(|graded| Some((graded.student, graded.work?))).collect(),
             new_examples: BTreeMap::new(),
         })
     }
@@ -105,6 +111,17 @@ impl Desk {
     /// takes replays.
     pub fn new_examples(&self) -> &BTreeMap<String, String> {
         &self.new_examples
+    }
+
+    /// Names an example for a message, by its student if that is known.
+    pub fn name_of_example<'a>(&'a self, example: &'a str) -> &'a str {
+        self.new_examples.get(example).map_or(example, String::as_str)
+    }
+
+    /// Says that the desk lacks some submissions.
+    pub fn warning(&self) -> Option<Text> {
+        let count = self.not_graded;
+        (count > 0).then(|| text!("Submissions that labkit could not grade, and that are not shown here: {count}. The results name the causes."))
     }
 
     fn work_of(&self, student: &str) -> Option<&Work> {

@@ -3,7 +3,7 @@
 use std::io::BufRead;
 
 use labkit_course::page::{Page, Reader};
-use labkit_grader::desk::page::{contradiction, settles, word};
+use labkit_grader::desk::page::{contradiction, removal, settles, word};
 use labkit_grader::desk::{Desk, Listing, Refusal, Standing, SubmissionView};
 use labkit_reports::finding::Finding;
 use labkit_screen::{Screen, Style};
@@ -17,6 +17,9 @@ const CONTEXT_LINES: usize = 2;
 const FINDING_INDENT: &str = "        ";
 
 pub(super) fn converse(screen: &Screen, desk: &mut Desk, input: impl BufRead) -> Leaving {
+    if let Some(warning) = desk.warning() {
+        screen.warn(warning);
+    }
     let mut shown = desk.pending().first().map(|student| (*student).to_owned());
     show(screen, desk, shown.as_deref());
     for line in input.lines().map_while(Result::ok) {
@@ -118,6 +121,9 @@ fn show(screen: &Screen, desk: &Desk, student: Option<&str>) {
     }
     screen.print("");
     screen.print_prose(settles(&view));
+    if let Some(removal) = removal(&view) {
+        screen.print_prose(removal);
+    }
     screen.print_prose(text!(
         "r: right · w: wrong, as marked · w 1 3: exactly these are mistakes, and the others become free for everybody · ?: more"
     ));
@@ -141,11 +147,13 @@ fn show_refusal(screen: &Screen, desk: &Desk, student: &str, refusal: Refusal) {
         Refusal::Other(problem) => screen.print_prose(problem),
         Refusal::Contradiction { example, difference } => {
             let own = desk.view(student).map(|view| view.files).unwrap_or_default();
-            for (name, files) in [(example.as_str(), desk.files_of_example(&example)), (student, own)] {
+            for (name, files) in
+                [(desk.name_of_example(&example), desk.files_of_example(&example)), (student, own)]
+            {
                 screen.print(screen.paint(Style::Bold, name));
                 files.iter().for_each(|file| print_file(screen, file, false));
             }
-            screen.print_prose(contradiction(&example, &difference));
+            screen.print_prose(contradiction(desk.name_of_example(&example), &difference));
             screen.print_prose(text!("To take that decision back, enter: u {example}"));
         }
     }

@@ -9,7 +9,7 @@ use pulldown_cmark::{Event, Parser};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Desk, Refusal, Standing, SubmissionView};
+use super::{Desk, DifferenceView, Refusal, Standing, SubmissionView};
 
 pub const STYLE: &str = include_str!("desk.css");
 pub const SCRIPT: &str = include_str!("desk.js");
@@ -56,8 +56,10 @@ impl Desk {
         let (problem, other) = match &request.refusal {
             Some(Refusal::Other(problem)) => (Some(problem.clone()), None),
             Some(Refusal::Contradiction { example, difference }) => (
-                Some(contradiction(example, difference)),
-                Some(json!({"example": example, "files": self.files_of_example(example)})),
+                Some(contradiction(self.name_of_example(example), difference)),
+                Some(
+                    json!({"example": example, "name": self.name_of_example(example), "files": self.files_of_example(example)}),
+                ),
             ),
             None => (None, None),
         };
@@ -74,6 +76,7 @@ impl Desk {
             "last": self.last_example(),
             "notices": Vec::from_iter(request.notices.iter().map(|notice| notice.in_language(language))),
             "problem": problem.map(|problem| problem.in_language(language).replace('`', "")),
+            "warning": self.warning().map(|warning| warning.in_language(language)),
             "other": other,
             "isClosed": request.is_closed,
             "work": view.map(|view| submission(&view, request.marked.as_deref(), language)),
@@ -108,6 +111,16 @@ pub fn settles(view: &SubmissionView<'_>) -> Text {
     }
 }
 
+/// Warns that calling a submission right would weaken the lab.
+pub fn removal(view: &SubmissionView<'_>) -> Option<Text> {
+    let is_removed =
+        |difference: &DifferenceView<'_>| difference.is_marked && difference.standing == Standing::Open;
+    view.differences
+        .iter()
+        .any(is_removed)
+        .then(|| text!("If you call it right, labkit stops checking the marked items for all students."))
+}
+
 fn submission(view: &SubmissionView<'_>, marked: Option<&[String]>, language: Language) -> Value {
     let (mut differences, mut accepted) = (Vec::new(), Vec::new());
     for (number, difference) in (1..).zip(&view.differences) {
@@ -129,6 +142,7 @@ fn submission(view: &SubmissionView<'_>, marked: Option<&[String]>, language: La
     json!({
         "student": view.student,
         "settles": settles(view).in_language(language),
+        "removal": removal(view).map(|removal| removal.in_language(language)),
         "differences": differences,
         "accepted": accepted,
         "files": view.files,
