@@ -12,7 +12,7 @@ use labkit_test_host::seeds;
 use nix::sys::signal::{Signal, raise};
 use serde_json::json;
 
-use crate::cases::Cases;
+use crate::cases::{Cases, Kind};
 use crate::files::lab;
 
 const TWO: Forks<'static> = Forks { count: 2, ..Forks::ONE };
@@ -23,7 +23,9 @@ pub fn add_to(cases: &mut Cases) {
     cases.quick("forks::a_process_with_two_threads_has_none", a_process_with_two_threads_has_none);
     cases.quick("forks::a_shared_start_gives_the_same_report", a_shared_start_gives_the_same_report);
     cases.quick("forks::any_earlier_difference_ends_the_sharing", any_earlier_difference_ends_the_sharing);
-    cases.quick("forks::lint_has_the_same_result", || check_lint(&lab("session-0/run-a-pod"), true));
+    cases.thorough("forks::lint_has_the_same_result".to_owned(), Kind::Other, &[], || {
+        check_lint(&lab("session-0/run-a-pod"), true)
+    });
 }
 
 fn a_job_changes_only_its_own_copy() {

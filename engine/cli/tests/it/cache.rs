@@ -117,7 +117,7 @@ fn lint_runs_a_lab_again_after_a_change_of_any_input() {
 }
 
 #[test]
-fn lint_runs_a_lab_again_after_a_change_of_its_entry_in_the_course() {
+fn thorough_lint_runs_a_lab_again_after_a_change_of_its_entry_in_the_course() {
     let home = course(&[]);
     replace(&home, "labs/course.yaml", "labs: []", "labs: [{lab: 'builtin:kill-the-leader', minutes: 20}]");
     let has_run = || run(&home, LINT).err.lines().any(|line| line == "kill-the-leader");
@@ -206,7 +206,7 @@ fn a_book_is_the_same_with_and_without_the_cache() {
 }
 
 #[test]
-fn a_book_is_built_again_after_a_change_of_any_input() {
+fn thorough_a_book_is_built_again_after_a_change_of_any_input() {
     let home = course(&["alpha", "beta"]);
     let build = "book build --out site";
     // A build needs a temporary folder, so only a command that has nothing to do succeeds without one.
@@ -296,7 +296,7 @@ fn a_served_book_gets_its_runs_without_a_reload_of_open_pages() {
 }
 
 #[test]
-fn a_class_gets_the_runs_after_it_has_started() {
+fn thorough_a_class_gets_the_runs_after_it_has_started() {
     let home = course(&MANY);
     let server = Server::start(&home, "127.0.0.1:0");
     wait_for_results(&server.get("address"));
