@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use labkit_course::page::{Page, Reader, within};
 use labkit_course::translations::{catalogues, without_language};
 use labkit_course::{
-    CHAPTERS, Course, Files, LECTURER, LabFolder, LabLock, MemoryFiles, PageEntry, drill_files, files_below,
-    is_of_solutions, join, merged_definition,
+    CHAPTERS, Course, FACTS_FILE, Files, LECTURER, LabFolder, LabLock, MemoryFiles, PageEntry, drill_files,
+    files_below, is_of_solutions, join, merged_definition,
 };
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::{decode_leniently, encoding_notice, to_yaml};
@@ -153,7 +153,7 @@ impl<'a> CourseCopy<'a> {
         let skeletons =
             of_programs.chain(lab.command_files.keys()).filter_map(|file| within("", file)).collect();
         let mut candidates = lab_files::list(self.source, &folder);
-        candidates.retain(|name| name != LabLock::FILE);
+        candidates.retain(|name| name != LabLock::FILE && (name != FACTS_FILE || lab.facts.is_none()));
         if let Handout::Exam { .. } = handout {
             self.shared_reader = Reader::Exam;
         }
