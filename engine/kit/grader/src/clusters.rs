@@ -13,6 +13,7 @@ use labkit_text::{Language, Text, text};
 use tempfile::TempDir;
 
 use crate::class::StudentSubmission;
+use crate::deviations::as_drafted;
 use crate::grade_result::{GradeResult, Replay};
 use crate::protocol::PortableWork;
 
@@ -66,9 +67,11 @@ impl Clusters {
         }
         report.warnings.extend(refused_manifests(&report, submission));
         let work = summarize_work(lab, submission, &report);
+        // Only the simulation tries the facts, so nothing is known about the differences here.
+        let questions = lab.facts.iter().map(|_| as_drafted(report.points)).collect();
         // The run cannot be repeated, so its report keeps all evidence.
         let notes = notes.clone();
-        let replay = Replay { report, notes, work, ..Replay::default() };
+        let replay = Replay { report, notes, work, questions, ..Replay::default() };
         Some(GradeResult::Report(Box::new(replay)))
     }
 

@@ -86,7 +86,7 @@ impl<'a> Walk<'a> {
         let is_nesting = path.fields.last().is_none_or(|field| NESTING.contains(field));
         let is_edit = before.is_some_and(|before| before.is_null() || is_atomic(path, value)) && !is_nesting;
         let first = self.details.len();
-        let site = Site { before: before.filter(|_| !is_edit), ..site };
+        let site = Site { before: if is_edit { None } else { before }, ..site };
         match value {
             _ if is_atomic(path, value) => self.visit_value(site),
             Value::Array(items) => self.visit_items(site, items),

@@ -101,7 +101,9 @@ impl<'o> PatternBuilder<'o> {
         if self.replaced.contains(&path.pointer) {
             return None;
         }
-        if let Some(pattern) = exposing_type(&path.fields, value).filter(|_| freedom == Freedom::New) {
+        if freedom == Freedom::New
+            && let Some(pattern) = exposing_type(&path.fields, value)
+        {
             return Some(pattern);
         }
         let leeway = self.leeway(&path.fields, value);

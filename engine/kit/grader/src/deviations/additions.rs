@@ -30,7 +30,8 @@ pub(super) fn between(
     submission: &Submission,
 ) -> Vec<Deviation> {
     let (Some(model), Some(manifest)) = (written(wanted), written(own)) else { return Vec::new() };
-    let (model, manifest) = (without_defaults(&model), without_defaults(&manifest));
+    let model = without_defaults(&model);
+    let manifest = without_defaults(&manifest);
     let mut additions = Vec::new();
     collect(&["spec"], &[&model["spec"]], &manifest["spec"], &mut additions);
     additions.truncate(ADDITIONS_MAX);

@@ -42,7 +42,8 @@ impl Model {
     }
 
     /// Replays a submission, and notes its differences and its pods in `work`. `graded` is its report without the facts.
-    pub fn compare(&self, submission: &Submission, graded: &Report, work: &mut Work) {
+    /// Returns the bugs of that replay. With one, differences may be missing, so there must be no grade.
+    pub fn compare(&self, submission: &Submission, graded: &Report, work: &mut Work) -> Vec<String> {
         let options = GradeOptions {
             seed: graded.seed,
             skips_timeline: true,
@@ -78,6 +79,7 @@ impl Model {
             work.deviations.append(&mut added);
         }
         work.pods = pods(objects);
+        report.bugs.clone()
     }
 
     fn facts(&self) -> &Facts {
@@ -171,8 +173,13 @@ pub(crate) fn question(lab: &LabFolder, work: &Work, points: u32) -> Option<Ques
     let facts = lab.facts.as_ref()?;
     let checks = checks_of(lab, facts);
     work.deviations.iter().find(|deviation| ruling(facts, &checks, deviation) == Ruling::Open)?;
-    let as_drafted = Reading::new(AS_DRAFTED, text!("the checks count as they are"), points, Gains::new());
-    Some(Question::new(Doubt::UndecidedDifferences, Text::default(), vec![as_drafted]))
+    Some(as_drafted(points))
+}
+
+/// Asks whether the checks count as they are.
+pub(crate) fn as_drafted(points: u32) -> Question {
+    let reading = Reading::new(AS_DRAFTED, text!("the checks count as they are"), points, Gains::new());
+    Question::new(Doubt::UndecidedDifferences, Text::default(), vec![reading])
 }
 
 /// The reading that accepts the lab as it is.

@@ -44,7 +44,8 @@ pub(super) fn replay(
     let mut work = summarize_work(lab, submission, &report);
     if let Some(model) = model(lab, limits) {
         renew_cpu_time(limits);
-        model.compare(submission, &report, &mut work);
+        let bugs = model.compare(submission, &report, &mut work);
+        report.bugs.extend(bugs);
     } else if report.passed()
         && let Some(solution) = solution_objects(lab, limits)
     {

@@ -44,7 +44,8 @@ impl Desk {
     pub fn to_html(&self, request: &Request) -> String {
         let language = self.language;
         let pending = self.pending();
-        let student = request.student.as_deref().or(pending.first().copied()).filter(|_| !request.is_closed);
+        let student =
+            if request.is_closed { None } else { request.student.as_deref().or(pending.first().copied()) };
         let view = student.and_then(|student| self.view(student));
         let place = pending.iter().position(|other| Some(*other) == student);
         let next = pending
@@ -122,7 +123,8 @@ pub fn removal(view: &SubmissionView<'_>) -> Option<Text> {
 }
 
 fn submission(view: &SubmissionView<'_>, marked: Option<&[String]>, language: Language) -> Value {
-    let (mut differences, mut accepted) = (Vec::new(), Vec::new());
+    let mut differences = Vec::new();
+    let mut accepted = Vec::new();
     for (number, difference) in (1..).zip(&view.differences) {
         let Finding { subjects, context, notes, cause, .. } = difference.finding;
         let sentences =
