@@ -1,12 +1,13 @@
 //! The desk: the instructor decides about a few submissions of a drafted assignment, and each decision changes its checks.
 //!
 //! - `order`: which submission to ask about. `view`: what the desk shows, with the files of `listing`. `page`: its HTML.
-//! - `lab_files`: writes a decision into the lab. `check_list` edits the checks in `lab.yaml`.
+//! - `decision`: what a decision covers. `lab_files` writes it into the lab, and `check_list` edits the checks in `lab.yaml`.
 //!
 //! Invariants: a decision covers all differences of its submission. It replays no other submission, because the results
 //! have all differences, whether they are checks or facts. Only the lab stores decisions, and it names no student.
 
 mod check_list;
+mod decision;
 mod lab_files;
 mod listing;
 mod order;
@@ -16,7 +17,7 @@ mod view;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use labkit_course::{Decision, FACTS_FILE, Facts, LabFolder, PART_OF, Ruling};
+use labkit_course::{FACTS_FILE, Facts, LabFolder, Ruling};
 use labkit_gradebook::GradedLab;
 use labkit_reports::report::{Deviation, Outcome, Work};
 use labkit_screen::{Failure, cannot_read};
@@ -24,6 +25,7 @@ use labkit_text::{Language, Text, text};
 
 use crate::deviations::{checks_of, ruling};
 use crate::results::read_graded_labs;
+pub use decision::Refusal;
 pub use listing::{Listing, ListingLine};
 pub use view::{Counts, DifferenceView, Standing, SubmissionView};
 
@@ -43,17 +45,6 @@ pub struct Desk {
     not_graded: usize,
     /// The student of each example that is not saved yet.
     new_examples: BTreeMap<String, String>,
-}
-
-/// Why a decision was not made.
-#[derive(Debug)]
-pub enum Refusal {
-    /// An earlier decision says the opposite about a difference.
-    Contradiction {
-        example: String,
-        difference: Text,
-    },
-    Other(Text),
 }
 
 impl Desk {
@@ -130,106 +121,5 @@ impl Desk {
 
     fn ruling(&self, deviation: &Deviation) -> Ruling<'_> {
         ruling(&self.facts, &self.checks, deviation)
-    }
-
-    /// Decides that a submission is right, whatever its differences. Returns what has changed.
-    pub fn decide_right(&mut self, student: &str) -> Result<Vec<Text>, Refusal> {
-        self.decide(student, &[])
-    }
-
-    /// Decides that these differences of a submission are mistakes, and that its others are not.
-    pub fn decide_wrong(&mut self, student: &str, mistakes: &[String]) -> Result<Vec<Text>, Refusal> {
-        let deviations = self.work_of(student).map_or(&[][..], |work| &work.deviations);
-        if deviations.iter().any(|deviation| mistakes.contains(&deviation.id)) {
-            return self.decide(student, mistakes);
-        }
-        let by_hand = text!("To mark it by hand, give {student} an override with `points` in the policy.");
-        let reason =
-            if deviations.iter().all(|deviation| matches!(self.ruling(deviation), Ruling::Accepted(_))) {
-                text!("labkit sees no difference between this submission and a right one.")
-            } else {
-                text!("Mark each difference that is a mistake. If none is, labkit cannot see the mistake.")
-            };
-        Err(Refusal::Other(Text::joined([&reason, &by_hand], " ")))
-    }
-
-    fn decide(&mut self, student: &str, mistakes: &[String]) -> Result<Vec<Text>, Refusal> {
-        let work = self
-            .work_of(student)
-            .ok_or_else(|| Refusal::Other(text!("{student} has no graded submission")))?;
-        let mut facts = self.facts.clone();
-        let group = if mistakes.is_empty() { "right" } else { "wrong" };
-        let mut decision = Decision { example: self.free_example(group), ..Decision::default() };
-        for deviation in &work.deviations {
-            if mistakes.contains(&deviation.id) {
-                decision.mistakes.push(deviation.id.clone());
-                deviation.new_fact.iter().for_each(|fact| facts.define(fact.clone()));
-            } else {
-                decision.accepted.push(self.widest_acceptance(deviation).to_owned());
-                decision.accepted.extend(deviation.consequences.iter().cloned());
-            }
-        }
-        if let Some((earlier, id)) = facts.contradiction(&decision) {
-            return Err(Refusal::Contradiction {
-                example: earlier.example.clone(),
-                difference: self.title_of(id),
-            });
-        }
-        let example = decision.example.clone();
-        facts.decisions.push(decision);
-        let changes = self.store(facts, None).map_err(Refusal::Other)?;
-        self.new_examples.insert(example, student.to_owned());
-        Ok(changes)
-    }
-
-    /// Accepting an added field accepts it in all objects, unless it is a mistake in one.
-    fn widest_acceptance<'a>(&self, deviation: &'a Deviation) -> &'a str {
-        let whole = deviation.new_fact.as_ref().and_then(|fact| fact[PART_OF].as_str());
-        let mut mistakes = self.facts.decisions.iter().flat_map(|decision| &decision.mistakes);
-        match whole {
-            Some(whole) if !mistakes.any(|mistake| self.facts.lineage(mistake).any(|id| id == whole)) => {
-                whole
-            }
-            _ => &deviation.id,
-        }
-    }
-
-    /// Takes a decision back, and deletes its example. Returns what has changed.
-    pub fn withdraw(&mut self, example: &str) -> Result<Vec<Text>, Text> {
-        let mut facts = self.facts.clone();
-        if facts.decisions.extract_if(.., |decision| decision.example == example).count() == 0 {
-            return Err(text!("there is no decision to take back"));
-        }
-        let changes = self.store(facts, Some(example))?;
-        self.new_examples.remove(example);
-        Ok(changes)
-    }
-
-    fn store(&mut self, facts: Facts, obsolete_example: Option<&str>) -> Result<Vec<Text>, Text> {
-        let stored = lab_files::store(&self.folder, &self.facts, facts, obsolete_example, self.language)?;
-        let earlier = std::mem::replace(&mut self.checks, stored.checks);
-        self.facts = stored.facts;
-        let added = self.checks.iter().filter(|id| !earlier.contains(id));
-        let removed = earlier.iter().filter(|id| !self.checks.contains(id));
-        let added = added.map(|id| text!("New check: {title}", title = self.title_of(id)));
-        Ok(added
-            .chain(removed.map(|id| text!("No longer a check: {title}", title = self.title_of(id))))
-            .collect())
-    }
-
-    fn title_of(&self, id: &str) -> Text {
-        let mut deviations = self.class.iter().flat_map(|(_, work)| &work.deviations);
-        let of_fact = self.facts.find(id).and_then(|fact| serde_json::from_value(fact["title"].clone()).ok());
-        of_fact
-            .or_else(|| Some(deviations.find(|deviation| deviation.id == id)?.title.clone()))
-            .unwrap_or_else(|| Text::plain(id))
-    }
-
-    fn free_example(&self, group: &str) -> String {
-        let is_free = |example: &String| {
-            !self.folder.join(example).exists()
-                && self.facts.decisions.iter().all(|decision| decision.example != *example)
-        };
-        (1..).map(|number| format!("{group}/example-{number}")).find(is_free).expect("the numbers do not end")
     }
 }
