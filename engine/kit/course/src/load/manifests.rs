@@ -10,6 +10,7 @@ use labkit_notation::manifests::{
     FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending, namespace_of, precedence,
 };
 use labkit_notation::objects::ObjectRef;
+use labkit_sim::seed::fnv1a;
 use labkit_steps::{Apply, Manifest, Step};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
@@ -21,6 +22,9 @@ use crate::variants::template_names;
 
 /// Maximum depth of the folders in a lab's folder of manifests.
 const DEPTH_MAX: usize = 8;
+
+/// Maximum number of files that an answer names.
+const NAMED_FILES_MAX: usize = 10;
 
 /// A submission that was made from manifests.
 #[derive(Debug)]
@@ -46,7 +50,8 @@ impl Homework {
         lab.cluster.api_server.is_some() && may_write
     }
 
-    /// Converts manifests to a submission. If several files define an object, the last one counts.
+    /// Converts manifests to a submission. If several files define an object, the last one counts. The files are also the
+    /// answer to each question that a person grades.
     ///
     /// Returns `None` if the lab takes no manifests, or if the files contain nothing like one.
     pub fn of(lab: &Lab, files: &[ManifestFile]) -> Option<Homework> {
@@ -79,6 +84,11 @@ impl Homework {
         let has_manifests = !steps.is_empty() || !homework.problems.is_empty();
         let has_unusable_manifests = !homework.notes.is_empty() && files.iter().any(mentions_api_version);
         homework.submission.steps = steps;
+        for answer in
+            lab.checks().filter_map(|check| check.answer.as_ref()).filter(|answer| answer.is_written())
+        {
+            homework.submission.answers.insert(answer.id.clone(), describe_files(files).into());
+        }
         (has_manifests || has_unusable_manifests).then_some(homework)
     }
 
@@ -92,6 +102,22 @@ impl Homework {
         }
         Some(homework)
     }
+}
+
+/// Returns the answer to a question that a person grades, such as `db.yaml, web.yaml (5c1f09ab)`. The digest makes other
+/// files another answer. The folders are left out, because they differ in the copy that the grader keeps.
+fn describe_files(files: &[ManifestFile]) -> String {
+    let mut readable = BTreeSet::new();
+    for ManifestFile { path, content } in files {
+        let name = path.rsplit('/').next().unwrap_or(path);
+        readable.extend(content.as_ref().map(|content| (name, fnv1a(content))));
+    }
+    let digests: Vec<u8> = readable.iter().flat_map(|(_, digest)| digest.to_be_bytes()).collect();
+    let mut names: Vec<&str> = readable.iter().map(|(name, _)| *name).take(NAMED_FILES_MAX).collect();
+    if readable.len() > NAMED_FILES_MAX {
+        names.push("…");
+    }
+    format!("{} ({:08x})", names.join(", "), fnv1a(&digests) >> 32)
 }
 
 fn mentions_api_version(file: &ManifestFile) -> bool {
