@@ -25,9 +25,9 @@ use labkit_test_translations as _;
 
 pub use decisions::{DECISIONS, Decision, Decisions, is_of_class, question_id};
 pub use gradebook::{
-    Answer, AnswerSheet, Change, ClassTerms, Concern, Context, Destination, Feedback, Grade, Gradebook,
-    GradedLab, LabVersion, LoweredGrade, MARKS, Marking, Marks, OVERVIEW, Overview, Remedy, RepeatCommand,
-    Review, Row, SheetFile, Status, StoredGradebook, TeamTimes, Ungraded, WrittenFiles, WrittenMark,
-    names_of_imports,
+    Answer, AnswerSheet, Change, ClassTerms, Concern, Context, Destination, EmptyRows, Feedback, Grade,
+    Gradebook, GradedLab, LabVersion, LoweredGrade, MARKS, Marking, Marks, MarksFile, OVERVIEW, Overview,
+    Remedy, RepeatCommand, Review, Row, Rubric, RubricItem, SheetFile, Status, StoredGradebook, TeamTimes,
+    Ungraded, WHOLE_SUBMISSION, WrittenFiles, WrittenMark, names_of_imports, parse_points, signed,
 };
 pub use rules::{KnownLab, Rules};

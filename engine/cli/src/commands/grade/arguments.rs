@@ -76,7 +76,7 @@ pub struct GradeArguments {
     /// repeated.
     #[arg(long, value_name = "LAB/DOUBT[/STUDENT]=READING", conflicts_with_all = ["on", "shards"])]
     pub decide: Vec<String>,
-    /// For a lab drafted from a model solution: decide about a few submissions, whose differences then become its checks.
+    /// Look at the submissions, and mark them by hand. In a lab drafted from a model solution, your decisions become its checks.
     #[arg(long, value_enum, value_name = "PLACE", num_args = 0..=1, require_equals = true, default_missing_value = "page")]
     #[arg(requires = "out", conflicts_with_all = ["all", "on", "shards", "format", "cluster"])]
     pub desk: Option<DeskPlace>,
@@ -151,6 +151,7 @@ impl GradeArguments {
             gradescope: (self.format == Some(GradeFormat::Gradescope)).then(|| self.visibility(global)),
             language,
             for_wall: self.for_wall,
+            for_desk: self.desk.is_some(),
             shards: self.shards,
             shard_index: std::env::var(SHARD_VARIABLE).ok().and_then(|index| index.parse().ok()),
             jobs: self.jobs.and_then(|jobs| usize::try_from(jobs).ok()).unwrap_or_else(parallel::cores),

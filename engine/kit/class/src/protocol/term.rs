@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use labkit_course::policy::LatePenalty;
-use labkit_gradebook::{Marking, Remedy};
+use labkit_gradebook::{Marking, Remedy, RubricItem};
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -153,6 +153,9 @@ pub(crate) struct FindingsRequest {
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Findings {
     pub checks: Vec<CheckFindings>,
+    /// Whether the desk groups the mistakes instead.
+    #[serde(rename = "isAtDesk")]
+    pub is_at_desk: bool,
     /// How work with full marks differs from the solution.
     pub differences: Vec<StudentGroup>,
 }
@@ -219,6 +222,7 @@ pub(crate) struct Question {
     pub points_max: u32,
     pub answers: usize,
     pub unmarked: usize,
+    pub rubric: Vec<RubricItem>,
 }
 
 /// `POST staff/answers`
@@ -235,6 +239,8 @@ pub(crate) struct WrittenAnswer {
     pub text: String,
     pub students: Vec<Named>,
     pub marking: Marking,
+    /// The points with those of the items, once the answer is marked.
+    pub earned: Option<f64>,
     /// The mark for an answer that the student has replaced with this one.
     pub earlier: Option<Marking>,
 }
@@ -245,6 +251,15 @@ pub(crate) struct MarkRequest {
     pub key: String,
     pub seen: Marking,
     pub marking: Marking,
+}
+
+/// `POST staff/item`. Without `seen`, it adds an item under a new name, which is the reply. Without `item`, it deletes one.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ItemRequest {
+    pub lab: String,
+    pub question: String,
+    pub seen: Option<RubricItem>,
+    pub item: Option<RubricItem>,
 }
 
 /// The reply to `POST staff/policy`.

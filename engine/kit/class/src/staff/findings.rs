@@ -15,8 +15,9 @@ pub(super) fn of_lab(staff: &Staff<'_>, request: FindingsRequest) -> Result<Find
         summary: summary.clone(),
         students: students.iter().map(|id| names.by_id(id)).collect(),
     };
-    let mut findings = Findings { checks: Vec::new(), differences: Vec::new() };
+    let mut findings = Findings { checks: Vec::new(), is_at_desk: false, differences: Vec::new() };
     let Some(lab) = overview.labs.iter().find(|lab| lab.name == request.lab) else { return Ok(findings) };
+    findings.is_at_desk = lab.has_deviations;
     for check in &lab.findings {
         findings.checks.push(CheckFindings {
             check: check.check.clone(),

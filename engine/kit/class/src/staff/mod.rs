@@ -63,6 +63,7 @@ pub(crate) fn calls() -> Vec<Call> {
         call("questions", AlsoAssistants, answers::questions),
         call("answers", AlsoAssistants, answers::of_question),
         call("mark", AlsoAssistants, answers::mark),
+        call("item", AlsoAssistants, answers::change_item),
         call("moved", InstructorOnly, lecture::dismiss_move),
         call("exam", InstructorOnly, exams::schedule),
         call("sitting", InstructorOnly, exams::set_sitting),

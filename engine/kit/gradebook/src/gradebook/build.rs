@@ -13,7 +13,7 @@ use labkit_text::{Text, text};
 use super::deadlines::{Deadlines, TimeQuestion};
 use super::files::PreviousGrade;
 use super::platform::PlatformColumn;
-use super::{Context, Grade, Gradebook, GradedLab, Row, Status};
+use super::{AnswerSheet, Context, Grade, Gradebook, GradedLab, Row, Status};
 use crate::decisions::question_id;
 use crate::penalty::rounded;
 use crate::rules::{Exception, Rules};
@@ -24,12 +24,13 @@ impl Gradebook {
         let mut rows = rows(&labs, roster);
         let mut warnings = Vec::new();
         let mut lab_notes = Vec::new();
+        let sheet = context.sheet.with_rubrics_of(context.previous.as_ref());
         for (index, lab) in labs.iter_mut().enumerate() {
             let lab_rules = rules.of(&lab.class.lab);
             lab.weight = lab_rules.weight.unwrap_or(1.0);
             lab.due = lab_rules.due.as_ref().map(Zoned::timestamp);
             lab.is_due = lab.due.zip(context.now).is_none_or(|(due, now)| due < now);
-            lab_notes.push(grade_lab(lab, index, &mut rows, roster, rules, context));
+            lab_notes.push(grade_lab(lab, index, &mut rows, roster, rules, &sheet, context));
         }
         let has_any_changed = lab_notes.iter().any(|notes| notes.has_changed);
         for (lab, notes) in labs.iter().zip(lab_notes) {
@@ -47,10 +48,13 @@ impl Gradebook {
         let repeat_command = context.repeat_command.clone();
         let is_of_class = context.class.is_some();
         let settled = context.class.as_ref().map(|class| class.settled.clone()).unwrap_or_default();
+        let rubrics = sheet.rubrics();
         let mut gradebook =
-            Gradebook { labs, rows, warnings, time_zone, repeat_command, is_of_class, settled };
+            Gradebook { labs, rows, warnings, rubrics, time_zone, repeat_command, is_of_class, settled };
         // A class keeps the marks of all answers that have ever counted.
-        let unused_rows = if is_of_class { None } else { context.sheet.unused_rows(&gradebook.rows) };
+        let grades = gradebook.rows.iter().flat_map(|row| &row.grades);
+        let spreadsheet = context.spreadsheet.as_ref().unwrap_or(&context.sheet);
+        let unused_rows = if is_of_class { None } else { spreadsheet.unused_rows(grades) };
         let unused = gradebook.unused_rules(rules).chain(unused_rows);
         let unused: Vec<Text> = unused.collect();
         gradebook.warnings.extend(unused);
@@ -156,6 +160,7 @@ fn grade_lab(
     rows: &mut [Row],
     roster: &Roster,
     rules: &Rules,
+    sheet: &AnswerSheet,
     context: &Context,
 ) -> LabNotes {
     let name = &lab.class.lab;
@@ -174,7 +179,12 @@ fn grade_lab(
         let earlier_grade = earlier.map(|earlier| earlier.grade);
         let exception = rules.exception(name, &student.id).unwrap_or(&no_exception);
         if let Some(graded) = lab.submission(grade) {
-            grade.written = context.sheet.marks(name, graded, earlier_grade);
+            sheet.mark(name, graded, earlier_grade, grade);
+        }
+        if let Some(earlier) = earlier_grade {
+            grade.earlier_written = sheet.replaced_marks(name, earlier, grade);
+        }
+        if let Some(graded) = lab.submission(grade) {
             let time = deadlines.set_penalty(graded, exception, earlier_grade, context.clock, grade);
             add_questions(name, graded, time, roster, context, grade);
             set_score(lab, graded, grade);
@@ -201,7 +211,6 @@ fn grade_lab(
         apply_override(exception, grade);
         let previous_percent = earlier.and_then(PreviousGrade::percent);
         if let Some(earlier) = earlier_grade {
-            grade.earlier_written = context.sheet.replaced_marks(earlier, &grade.written);
             grade.earlier_percents =
                 earlier.earlier_percents.iter().copied().chain(previous_percent).collect();
             let now = grade.score.map(|score| lab.percent(score));
@@ -251,7 +260,8 @@ fn add_questions(
     context: &Context,
     grade: &mut Grade,
 ) {
-    let has_stake = graded.points > 0 || graded.has_open_question() || !grade.written.is_empty();
+    let has_points = grade.adjusted(f64::from(graded.points)) > 0.0;
+    let has_stake = has_points || graded.has_open_question() || !grade.written.is_empty();
     if let Some(time) = time.filter(|_| has_stake && !graded.outcome.is_pending()) {
         let mut question = time.question(question_id(lab, Doubt::UnknownTime, graded, roster), graded.points);
         question.decision = context.decisions.about(lab, &graded.student, &question);
@@ -303,12 +313,12 @@ fn ask_about_misread_name(lab: &str, student: &str, misread: &str, context: &Con
     grade.questions.push(question);
 }
 
-/// Sets the status, the points and the score of a submission, whose penalty and written answers are known.
+/// Sets the status, the points and the score of a submission, whose penalty and marks are known.
 fn set_score(lab: &GradedLab, graded: &GradedSubmission, grade: &mut Grade) {
     let penalized = |points: f64, penalty_percent: f64| points * (100.0 - penalty_percent) / 100.0;
     let choice = graded.choice.clone().unwrap_or_default();
     let written = grade.written.iter().map(|mark| {
-        Some(penalized(mark.valid_points()?, choice.penalty_of_answer(&mark.question, grade.penalty_percent)))
+        Some(penalized(mark.earned()?, choice.penalty_of_answer(&mark.question, grade.penalty_percent)))
     });
     let written: Option<f64> = written.sum();
     let is_comparable = graded.points_max == lab.class.points_max || graded.points == 0;
@@ -316,8 +326,9 @@ fn set_score(lab: &GradedLab, graded: &GradedSubmission, grade: &mut Grade) {
     grade.lab_digest.clone_from(&graded.lab_digest);
     let is_certain = grade.status != Status::Pending && !grade.has_open_question();
     grade.points = (is_certain && is_comparable).then_some(f64::from(graded.points));
-    let checks = grade.points.map(|points| penalized(points, grade.penalty_percent));
-    grade.score = checks.zip(written).map(|(checks, written)| rounded(checks + written));
+    let checks = grade.points.map(|points| penalized(grade.adjusted(points), grade.penalty_percent));
+    let score = checks.zip(written).map(|(checks, written)| rounded(checks + written));
+    grade.score = if grade.needs_marks() { None } else { score };
     if grade.score.is_none() {
         grade.status = Status::Pending;
     }

@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::exports::PLATFORMS;
-use super::{Grade, Gradebook, GradedLab, Row, Status};
+use super::{Grade, Gradebook, GradedLab, Row, RubricItem, Status, WrittenMark, signed};
 use crate::result_paths::file_name;
 
 /// The width at which the lines of a finding are wrapped.
@@ -61,6 +61,8 @@ pub struct Feedback {
     /// How the score was computed.
     pub parts: Vec<String>,
     pub notes: Vec<String>,
+    /// The instructor's mark for the whole submission.
+    pub adjustment: Option<AdjustmentFeedback>,
     pub written: Vec<AnswerFeedback>,
     pub missed: Vec<CheckFeedback>,
     passed: Vec<CheckFeedback>,
@@ -72,7 +74,22 @@ pub struct AnswerFeedback {
     pub question: String,
     answer: String,
     pub points: String,
+    pub items: Vec<ItemFeedback>,
     pub comment: String,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+pub struct AdjustmentFeedback {
+    /// Such as `−2`.
+    pub points: String,
+    pub items: Vec<ItemFeedback>,
+    pub comment: String,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+pub struct ItemFeedback {
+    pub text: String,
+    pub points: String,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -181,9 +198,10 @@ impl Feedback {
             answer: answer.text.clone(),
             points: format!(
                 "{}/{}",
-                mark.points.map_or("–".to_owned(), |points| points.to_string()),
+                mark.earned().map_or("–".to_owned(), |points| points.to_string()),
                 mark.points_max
             ),
+            items: mark.items.iter().map(ItemFeedback::of).collect(),
             comment: mark.comment.clone(),
         });
         let mut passed = Vec::new();
@@ -211,11 +229,28 @@ impl Feedback {
             score: format!("{score} / {points_max}"),
             parts: parts.iter().map(|part| part.in_language(language)).collect(),
             notes,
+            adjustment: grade.adjustment.as_ref().and_then(AdjustmentFeedback::of),
             written: written.collect(),
             missed,
             passed,
             command: format!("labkit run {} --submission submission.yaml", lab.class.lab),
         }
+    }
+}
+
+impl AdjustmentFeedback {
+    fn of(mark: &WrittenMark) -> Option<AdjustmentFeedback> {
+        (mark.has_effect() || !mark.comment.is_empty()).then(|| AdjustmentFeedback {
+            points: signed(mark.change()),
+            items: mark.items.iter().map(ItemFeedback::of).collect(),
+            comment: mark.comment.clone(),
+        })
+    }
+}
+
+impl ItemFeedback {
+    fn of(item: &RubricItem) -> ItemFeedback {
+        ItemFeedback { text: item.text.clone(), points: signed(item.points) }
     }
 }
 
@@ -243,6 +278,7 @@ impl GradedLab {
             let most = graded.points_max;
             parts.push(text!("The checks earned {points} of {most} points."));
             parts.extend(graded.notices_about(&grade.questions));
+            parts.extend(describe_adjustment(grade, graded));
             parts.extend(self.class.instructor_points.map(|most| describe_written(grade, most)));
         }
         let percent = grade.penalty_percent;
@@ -273,10 +309,16 @@ impl GradedLab {
     }
 }
 
+fn describe_adjustment(grade: &Grade, graded: &GradedSubmission) -> Option<Text> {
+    let of_checks = f64::from(graded.points);
+    let points = super::rounded(grade.adjusted(of_checks));
+    grade.adjustment.as_ref()?.has_effect().then(|| text!("With your instructor's marks, that is {points}."))
+}
+
 fn describe_written(grade: &Grade, most: u32) -> Text {
     let mut points = 0.0;
     for mark in &grade.written {
-        match mark.points {
+        match mark.earned() {
             Some(given) => points += given,
             None => return text!("The written answers are not fully marked yet."),
         }

@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 
 use super::exports::{Export, PLATFORMS};
 use super::{
-    Change, Grade, Gradebook, GradedLab, LabVersion, LoweredGrade, Marks, Review, Row, SheetFile, Status,
-    WrittenMark, versions,
+    AnswerSheet, Change, Grade, Gradebook, GradedLab, LabVersion, LoweredGrade, Marks, Review, Row,
+    SheetFile, Status, versions,
 };
 use crate::output::Output;
 use crate::rules::{KnownLab, Rules};
@@ -36,6 +36,8 @@ pub struct StoredGradebook {
     pub has_policy: bool,
     labs: Vec<StoredLab>,
     students: Vec<Row>,
+    #[serde(default, skip_serializing_if = "AnswerSheet::is_empty")]
+    pub(super) rubrics: AnswerSheet,
     #[serde(skip_deserializing)]
     changes: Vec<Change>,
     #[serde(skip_deserializing)]
@@ -143,9 +145,27 @@ impl StoredGradebook {
         grades
     }
 
-    /// Returns the marks of all written answers.
-    pub(super) fn written_marks(&self) -> impl Iterator<Item = &WrittenMark> {
-        self.students.iter().flat_map(|row| &row.grades).flat_map(Grade::all_marks)
+    /// Returns the grades in a lab, by each current and former ID of their students.
+    pub fn grades_in(&self, lab: &str) -> BTreeMap<String, Grade> {
+        let index = self.labs.iter().position(|stored| stored.name == lab);
+        let mut grades = BTreeMap::new();
+        for Row { student, grades: of_student, .. } in &self.students {
+            let Some(grade) = index.and_then(|index| of_student.get(index)) else { continue };
+            for id in &student.former_ids {
+                grades.entry(id.clone()).or_insert_with(|| grade.clone());
+            }
+            grades.insert(student.id.clone(), grade.clone());
+        }
+        grades
+    }
+
+    /// Returns all marks and rubric items.
+    pub(super) fn sheet(&self) -> AnswerSheet {
+        let mut sheet = self.rubrics.clone();
+        for mark in self.students.iter().flat_map(|row| &row.grades).flat_map(Grade::all_marks) {
+            sheet.set(&mark.key, mark.marking());
+        }
+        sheet
     }
 
     /// Returns each question with its lab and its student.
@@ -207,7 +227,7 @@ impl Gradebook {
         let mut is_sheet_newer = false;
         let changed = output.write_together(self.by_folder(out, file_changes), || {
             if let Some(content) = &new_sheet {
-                is_sheet_newer = sheet.replace(content, &self.rows, output)? == Replacement::ChangedMeanwhile;
+                is_sheet_newer = sheet.replace(content, self, output)? == Replacement::ChangedMeanwhile;
             }
             Ok(())
         })?;
@@ -249,6 +269,7 @@ impl Gradebook {
             has_policy: rules.is_from_file,
             labs: self.labs.iter().map(StoredLab::of).collect(),
             students: self.rows.clone(),
+            rubrics: self.rubrics.clone(),
             changes: changes.to_vec(),
             to_review: self.reviews(language),
         };
@@ -410,6 +431,9 @@ impl Grade {
             && let Some(points) = points_as_played
         {
             remarks.push(text!("{points} points with the variants of another id").in_language(language));
+        }
+        if let Some(mark) = self.adjustment.as_ref().filter(|mark| mark.has_effect()) {
+            remarks.push(mark.describe().in_language(language));
         }
         let decided = self.questions.iter().filter(|question| !question.doubt.is_about_lab());
         remarks.extend(

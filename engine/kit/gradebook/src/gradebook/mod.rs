@@ -1,7 +1,7 @@
 //! A graded course: one row per student and one grade per lab, after deadlines, overrides and weights.
 //!
 //! - [`build`]: computes the grades from the results of the labs. [`deadlines`]: decides what is late, and what is due.
-//! - [`written`]: the sheet in which the instructor grades written answers.
+//! - [`written`]: the marks by hand. [`rubric`]: the items that they share. [`sheet`]: both in a spreadsheet.
 //! - [`changes`]: compares the grades with those of the previous run. [`review`]: lists what needs a person.
 //! - [`versions`]: lists better work that does not count. [`pending`]: lists the failures of the grader.
 //! - [`questions`]: lists the doubts that the instructor has to decide.
@@ -26,6 +26,8 @@ mod pending;
 mod platform;
 mod questions;
 mod review;
+mod rubric;
+mod sheet;
 #[cfg(test)]
 mod tests;
 mod versions;
@@ -56,9 +58,10 @@ pub use overview::OVERVIEW;
 pub use overview::{Answer, Overview};
 pub use pending::Ungraded;
 pub use review::{Concern, Remedy, Review};
+pub use rubric::{Rubric, RubricItem, signed};
+pub use sheet::{SheetFile, parse_points};
 pub use versions::RepeatCommand;
-pub use written::SheetFile;
-pub use written::{AnswerSheet, MARKS, Marking, WrittenMark};
+pub use written::{AnswerSheet, EmptyRows, MARKS, Marking, MarksFile, WHOLE_SUBMISSION, WrittenMark};
 
 /// The grades of all students for all labs. `labkit grade` builds one in every run, even for a single lab.
 #[derive(Debug, Clone)]
@@ -69,6 +72,8 @@ pub struct Gradebook {
     pub rows: Vec<Row>,
     /// Problems that the instructor should look into.
     pub warnings: Vec<Text>,
+    /// The rows of all rubric items.
+    rubrics: AnswerSheet,
     /// For the times in messages.
     time_zone: TimeZone,
     repeat_command: Option<RepeatCommand>,
@@ -88,6 +93,8 @@ pub struct Context {
     pub decisions: Decisions,
     pub previous: Option<StoredGradebook>,
     pub sheet: AnswerSheet,
+    /// The rows of the spreadsheet, if `sheet` also has the marks of the desk. Those stay stored when their work is replaced.
+    pub spreadsheet: Option<AnswerSheet>,
     /// Whether the files to import replace the zeros in a platform that labkit has not given.
     pub may_replace_zeros: bool,
     /// `None` if the run stores no results.
@@ -166,7 +173,10 @@ pub struct Grade {
     pub lab_digest: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub written: Vec<WrittenMark>,
-    /// The marks for answers that have been replaced. They apply if such an answer counts again.
+    /// The mark for the whole submission, which changes the points of the checks. Only graded work has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub adjustment: Option<WrittenMark>,
+    /// The marks for answers and submissions that have been replaced. They apply if that work counts again.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier_written: Vec<WrittenMark>,
     /// The other scores that earlier runs have given, in percent. They tell labkit's grades in a platform from others.
@@ -209,8 +219,8 @@ pub enum Status {
     Absent,
     /// Nothing was submitted, and the deadline has not passed.
     NotDue,
-    /// The grader has failed on the submission, grading was interrupted, a question is open, a written answer has no points
-    /// yet, or the points are out of another maximum.
+    /// The grader has failed on the submission, grading was interrupted, a question is open, a mark by hand is
+    /// missing, or the points are out of another maximum.
     Pending,
     /// The instructor has set the points.
     Overridden,

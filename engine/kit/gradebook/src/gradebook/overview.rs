@@ -10,7 +10,9 @@ use labkit_reports::report::{ClassReport, GradedSubmission};
 use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 
-use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Marking, Remedy, Row, Status, WrittenMark};
+use super::{
+    AnswerSheet, Concern, Feedback, Grade, Gradebook, GradedLab, Marking, Remedy, Row, Status, WrittenMark,
+};
 use crate::result_paths::report_in_course;
 use crate::stored::read_json;
 
@@ -39,6 +41,9 @@ pub struct OverviewLab {
     pub is_counted: bool,
     #[serde(default)]
     pub findings: Vec<CheckGroups>,
+    /// Whether the desk groups the mistakes, so that there are no `findings`.
+    #[serde(default)]
+    pub has_deviations: bool,
     #[serde(default)]
     pub differences: Vec<DifferenceGroup>,
 }
@@ -50,14 +55,27 @@ pub struct Answer {
     /// The id of the question, and its text.
     pub question: String,
     pub title: Text,
-    /// Identifies the answer in an [`super::AnswerSheet`].
+    /// Identifies the answer in an [`AnswerSheet`].
     pub key: String,
     pub text: String,
     pub points_max: u32,
     pub students: Vec<String>,
-    /// The latest mark for an answer that this one has replaced.
+    /// The latest mark for an answer that this one has replaced, with the points that it has earned.
     #[serde(default)]
     pub earlier: Option<Marking>,
+}
+
+impl Answer {
+    /// Returns its mark, as a sheet has it now.
+    pub fn mark(&self, sheet: &AnswerSheet) -> WrittenMark {
+        let unmarked = WrittenMark {
+            question: self.question.clone(),
+            key: self.key.clone(),
+            points_max: self.points_max,
+            ..WrittenMark::default()
+        };
+        sheet.updated(&self.lab, &unmarked)
+    }
 }
 
 impl OverviewLab {
@@ -68,7 +86,8 @@ impl OverviewLab {
             points_of_checks: lab.class.points_max,
             instructor_points: lab.class.instructor_points,
             is_counted: lab.is_due && lab.weight > 0.0,
-            findings: lab.class.findings(),
+            findings: lab.class.findings_beside_desk(),
+            has_deviations: lab.class.has_deviations(),
             differences: lab.class.differences(),
         }
     }
@@ -124,7 +143,9 @@ impl Gradebook {
                     earlier: None,
                 });
                 let earlier = grade.earlier_written.iter().find(|earlier| earlier.question == mark.question);
-                shared.earlier = shared.earlier.take().or(earlier.map(WrittenMark::marking));
+                let earlier =
+                    earlier.map(|earlier| Marking { points: earlier.earned(), ..earlier.marking() });
+                shared.earlier = shared.earlier.take().or(earlier);
                 shared.students.push(row.student.id.clone());
             }
         }

@@ -12,7 +12,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::pending::remedy;
-use super::{AnswerSheet, Grade, Gradebook, GradedLab, LoweredGrade, Row, Status};
+use super::{AnswerSheet, Grade, Gradebook, GradedLab, LoweredGrade, Row, Status, WrittenMark, signed};
 
 /// A reason to look at a student's grade in a lab.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -31,6 +31,8 @@ pub struct Concern {
 pub enum Remedy {
     /// Points for a written answer.
     Mark,
+    /// A mark for the whole submission, at the desk.
+    Adjust,
     /// Counting a version of the work.
     Accept { version: String },
     /// No longer counting a version that was accepted.
@@ -177,18 +179,41 @@ fn submission_concerns(
         describe_unmarked_answer(grade)
             .map(|reason| Concern { remedy: Some(Remedy::Mark), ..concern(reason) }),
     );
+    concerns.extend(
+        describe_open_adjustment(grade)
+            .map(|reason| Concern { remedy: Some(Remedy::Adjust), ..concern(reason) }),
+    );
     concerns.extend(grade_affecting_reasons(lab, row, grade, graded, has_roster).map(concern));
     concerns
 }
 
 fn describe_unmarked_answer(grade: &Grade) -> Option<Text> {
-    let mark = grade.written.iter().find(|mark| mark.valid_points().is_none())?;
+    let mark = grade.written.iter().find(|mark| mark.earned().is_none())?;
     let file = AnswerSheet::FILE;
     let most = mark.points_max;
-    Some(match mark.points {
-        Some(points) => text!("{file} gives {points} points for an answer that has only {most}"),
-        None => text!("a written answer needs points in {file}"),
+    describe_unknown_item(mark).or_else(|| {
+        Some(match mark.points {
+            Some(points) => text!("{file} gives {points} points for an answer that has only {most}"),
+            None => text!("a written answer needs points in {file}"),
+        })
     })
+}
+
+fn describe_open_adjustment(grade: &Grade) -> Option<Text> {
+    let Some(earlier) = grade.replaced_adjustment() else {
+        return describe_unknown_item(grade.adjustment.as_ref()?);
+    };
+    let file = AnswerSheet::FILE;
+    let change = signed(earlier.change());
+    Some(text!(
+        "the work has changed since you marked it by hand ({change}). Keep or drop that mark at the desk, or fill in its row in {file}, with 0 points for no change"
+    ))
+}
+
+fn describe_unknown_item(mark: &WrittenMark) -> Option<Text> {
+    let file = AnswerSheet::FILE;
+    let name = mark.unknown_items.first()?;
+    Some(text!("{file} names the item `{name}`, which is not in the rubric"))
 }
 
 /// Returns the reasons why the points of a submission may be wrong, or may not reach the student.
@@ -218,7 +243,8 @@ fn describe_fall(lab: &GradedLab, grade: &Grade, graded: &GradedSubmission) -> O
     let best = grade.earlier_percents.iter().copied().reduce(f64::max)?;
     // In a class, no work replaces better work. If a late score falls, the instructor has set a deadline or a penalty.
     let is_by_policy = grade.penalty_percent > 0.0 && graded.source.as_ref().is_some_and(Source::is_of_class);
-    (best > now && !is_by_policy && grade.questions.is_empty())
+    let is_by_hand = grade.marks().any(|mark| mark.change() < 0.0 || !mark.items.is_empty());
+    (best > now && !is_by_policy && !is_by_hand && grade.questions.is_empty())
         .then(|| text!("the score has fallen from {best}% to {now}%"))
 }
 

@@ -84,7 +84,7 @@ impl Gradebook {
                 Some(text!("To withdraw that decision, run:")),
                 Some(self.command(graded, "--withdraw", &work)?),
             ),
-            Some(Remedy::Mark | Remedy::Decide { .. }) | None => (None, None),
+            Some(Remedy::Mark | Remedy::Adjust | Remedy::Decide { .. }) | None => (None, None),
         };
         let reason = Text::joined([&reason].into_iter().chain(&advice), ". ").in_language(language);
         Some(Review { lab, reason, students, affects_grade, details: Vec::new(), command })

@@ -1,185 +1,229 @@
-//! `written-answers.csv`, in which the instructor enters points and comments for the written answers of the whole class.
+//! The marks that the instructor gives by hand: for each written answer, and for a submission as a whole.
 //!
-//! A row is identified by a digest of the lab, the question and the answer. So sorting the rows changes nothing, the
-//! members of a team share a row, and a changed answer needs new points. A class keeps its marks in its own folder, which
-//! collects those from the instructor's page and from every spreadsheet.
+//! A mark is identified by a digest of what it is about. So the members of a team share it, and a changed answer or
+//! submission needs a new one. `rubric` has the items that marks share, and `sheet` the spreadsheet with all of them. A
+//! class keeps its marks in its own folder, which collects those from the wall, the desk and every spreadsheet.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use labkit_files::{Access, EditableFile, KeptFile, Replacement, copy_aside, replace};
-use labkit_notation::diagnostic::Diagnostic;
-use labkit_reports::report::GradedSubmission;
-use labkit_reports::report::csv::{id_cell, line};
+use labkit_files::{Access, replace};
+use labkit_reports::report::{GradedSubmission, Outcome};
 use labkit_sim::seed::fnv1a;
-use labkit_submissions::roster::table::{Record, SEPARATORS, Table, parse_number};
-use labkit_text::{Language, Text, text};
+use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Grade, Gradebook, GradedLab, Row, StoredGradebook};
-use crate::output::Output;
+use super::rubric::{Rubric, RubricItem, is_item_key, signed};
+use super::{Grade, StoredGradebook};
+use crate::decisions::is_of_class;
+use crate::penalty::rounded;
 use crate::stored::{lock, read_json};
 
-/// The sheet in the folder of a class.
+/// The marks in the folder of a class.
 pub const MARKS: &str = "marks.json";
+/// The marks in the folder of `--out`, once the desk has given one.
+const MARKS_IN_RESULTS: &str = ".marks.json";
 
-/// Maximum number of rows above the header.
-const TITLE_ROWS_MAX: usize = 5;
-const HEADER: [&str; 8] = ["lab", "question", "student", "answer", "points", "points_max", "comment", "key"];
-/// Tells spreadsheets that the file is UTF-8.
-const BYTE_ORDER_MARK: char = '\u{feff}';
+/// Takes the place of a question's id in a mark for the whole submission.
+pub const WHOLE_SUBMISSION: &str = "";
 
-/// The points and comments that the instructor has entered, by key.
+/// The first letters of keys. They also keep a spreadsheet from reading a key as a number.
+const ANSWER_PREFIX: char = 'k';
+const SUBMISSION_PREFIX: char = 's';
+
+/// In characters.
+const COMMENT_LENGTH_MAX: usize = 5000;
+
+/// What the instructor has entered, by key. An item of a rubric is a row too, so both are stored and merged alike.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct AnswerSheet(BTreeMap<String, Marking>);
+pub struct AnswerSheet(pub(super) BTreeMap<String, Marking>);
 
-/// The content of a sheet that a spreadsheet has saved.
-#[derive(Debug, Clone, Default)]
-pub struct SavedSheet {
-    pub marks: AnswerSheet,
-    /// Whether it has cells outside the columns that labkit writes.
-    pub has_own_columns: bool,
-    /// Names the encoding, if it was guessed.
-    pub guess: Option<Text>,
-}
-
-/// The sheet in an output folder, as a run has read it last.
-#[derive(Debug, Clone)]
-pub struct SheetFile {
-    pub file: EditableFile,
-    pub saved: SavedSheet,
-}
-
-/// The points and the comment for one answer.
+/// The points, the comment and the rubric items for one answer or submission.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Marking {
     pub points: Option<f64>,
     pub comment: String,
+    /// The names of the items.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub items: BTreeSet<String>,
 }
 
-/// The instructor's verdict on a written answer.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+/// The instructor's verdict on a written answer, or on a whole submission.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct WrittenMark {
     pub question: String,
-    pub(super) key: String,
+    pub key: String,
     /// As entered, so possibly above the maximum.
     pub points: Option<f64>,
     pub points_max: u32,
     pub comment: String,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub items: Vec<RubricItem>,
+    /// The names in the sheet that the rubric does not have.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unknown_items: Vec<String>,
+}
+
+/// The file that collects the marks of a class, or of an output folder.
+#[derive(Debug, Clone)]
+pub struct MarksFile {
+    folder: PathBuf,
+    name: &'static str,
+}
+
+/// What it means if a spreadsheet has an empty row where the previous run wrote a mark.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum EmptyRows {
+    RemoveMarks,
+    /// The sheet may be older than the marks, which others give on the wall at the same time.
+    ChangeNothing,
+}
+
+impl Marking {
+    pub fn is_empty(&self) -> bool {
+        *self == Marking::default()
+    }
+
+    /// Checks the points and the comment that a person has entered for a question, or for [`WHOLE_SUBMISSION`].
+    pub fn validate(&self, question: &str, most: u32) -> Result<(), Text> {
+        let least = if question == WHOLE_SUBMISSION { -i64::from(most) } else { 0 };
+        if self.points.is_some_and(|points| !(least as f64..=f64::from(most)).contains(&points)) {
+            return Err(text!("The points must be between {least} and {most}."));
+        }
+        if self.comment.chars().count() > COMMENT_LENGTH_MAX {
+            return Err(text!("A comment can have at most {COMMENT_LENGTH_MAX} characters."));
+        }
+        Ok(())
+    }
 }
 
 impl WrittenMark {
-    pub(super) fn marking(&self) -> Marking {
-        Marking { points: self.points, comment: self.comment.clone() }
+    pub fn marking(&self) -> Marking {
+        let names = self.items.iter().map(|item| &item.name).chain(&self.unknown_items);
+        Marking { points: self.points, comment: self.comment.clone(), items: names.cloned().collect() }
     }
 
-    pub(super) fn valid_points(&self) -> Option<f64> {
-        self.points.filter(|points| *points <= f64::from(self.points_max))
+    pub fn is_of_submission(&self) -> bool {
+        self.question == WHOLE_SUBMISSION
+    }
+
+    /// Whether it has points or an item. A comment alone is no verdict.
+    pub fn is_given(&self) -> bool {
+        self.points.is_some() || !self.items.is_empty()
+    }
+
+    /// The points of an answer, or `None` while it has no valid mark. Its items count from the entered points, or else
+    /// from the maximum.
+    pub fn earned(&self) -> Option<f64> {
+        let most = f64::from(self.points_max);
+        let start = self.points.unwrap_or(most);
+        let is_valid = self.is_given() && start <= most && self.unknown_items.is_empty();
+        is_valid.then(|| rounded((start + self.points_of_items()).clamp(0.0, most)))
+    }
+
+    /// The points that a mark for the whole submission adds to those of the checks.
+    pub fn change(&self) -> f64 {
+        rounded(self.points.unwrap_or(0.0) + self.points_of_items())
+    }
+
+    /// Whether a mark for the whole submission says anything about it.
+    pub fn has_effect(&self) -> bool {
+        self.change() != 0.0 || !self.items.is_empty()
+    }
+
+    /// Describes a mark for the whole submission, such as `−3 by hand: No README; Runs as root`.
+    pub fn describe(&self) -> Text {
+        let change = text!("{change} by hand", change = signed(self.change()));
+        let mut reasons = Vec::from_iter(self.items.iter().map(|item| item.text.as_str()));
+        reasons.extend(self.comment.lines().next());
+        if reasons.is_empty() {
+            change
+        } else {
+            Text::joined([&change, &Text::plain(reasons.join("; "))], ": ")
+        }
+    }
+
+    fn points_of_items(&self) -> f64 {
+        self.items.iter().fold(0.0, |sum, item| sum + item.points)
     }
 }
 
 impl Grade {
+    /// The marks for the answers and for the submission that count.
+    pub fn marks(&self) -> impl Iterator<Item = &WrittenMark> {
+        self.written.iter().chain(&self.adjustment)
+    }
+
     pub(super) fn all_marks(&self) -> impl Iterator<Item = &WrittenMark> {
-        self.written.iter().chain(&self.earlier_written)
+        self.marks().chain(&self.earlier_written)
+    }
+
+    /// Returns the mark for an earlier submission, until the instructor has kept or dropped it for the current one.
+    pub fn replaced_adjustment(&self) -> Option<&WrittenMark> {
+        if self.adjustment.as_ref()?.is_given() {
+            return None;
+        }
+        let latest = self.earlier_written.iter().find(|mark| mark.is_of_submission() && mark.is_given())?;
+        latest.has_effect().then_some(latest)
+    }
+
+    /// Whether the grade is pending until somebody marks the work.
+    pub fn needs_marks(&self) -> bool {
+        self.written.iter().any(|mark| mark.earned().is_none())
+            || self.adjustment.as_ref().is_some_and(|mark| !mark.unknown_items.is_empty())
+            || self.replaced_adjustment().is_some()
+    }
+
+    /// Applies the mark for the whole submission to the points of the checks.
+    pub fn adjusted(&self, points: f64) -> f64 {
+        match &self.adjustment {
+            Some(mark) if mark.has_effect() => {
+                (points + mark.change()).clamp(0.0, f64::from(mark.points_max))
+            }
+            _ => points,
+        }
     }
 }
 
-/// Removes the apostrophe that keeps a spreadsheet from taking a comment for a formula.
-fn without_apostrophe(comment: &str) -> &str {
-    comment.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@'])).unwrap_or(comment)
-}
-
-/// The indexes of the columns that are read.
-struct Columns {
-    key: usize,
-    points: usize,
-    comment: usize,
-    /// All columns that labkit writes.
-    written: Vec<usize>,
-}
-
-impl Columns {
-    /// Finds the header, and returns the rows below it. A title or Excel's `sep=` may come first.
-    fn find(mut records: Vec<Record>) -> Option<(Columns, Vec<Record>)> {
-        let mut first_rows = records.iter().take(TITLE_ROWS_MAX + 1).enumerate();
-        let (header, columns) =
-            first_rows.find_map(|(index, row)| Some((index, Columns::of_header(row)?)))?;
-        Some((columns, records.split_off(header + 1)))
+impl MarksFile {
+    pub fn of_class(class: &Path) -> MarksFile {
+        MarksFile { folder: class.to_owned(), name: MARKS }
     }
 
-    fn of_header(row: &Record) -> Option<Columns> {
-        let column = |name: &str| row.cells.iter().position(|cell| cell.eq_ignore_ascii_case(name));
-        Some(Columns {
-            key: column("key")?,
-            points: column("points")?,
-            comment: column("comment")?,
-            written: HEADER.into_iter().filter_map(column).collect(),
-        })
+    pub fn in_results(out: &Path) -> MarksFile {
+        MarksFile { folder: out.to_owned(), name: MARKS_IN_RESULTS }
+    }
+
+    pub fn path(&self) -> PathBuf {
+        self.folder.join(self.name)
+    }
+
+    pub fn empty_rows(&self) -> EmptyRows {
+        if self.name == MARKS { EmptyRows::ChangeNothing } else { EmptyRows::RemoveMarks }
+    }
+
+    pub fn read(&self) -> io::Result<AnswerSheet> {
+        Ok(read_json(&self.path())?.unwrap_or_default())
+    }
+
+    /// Changes the marks, while nobody else does.
+    pub fn change<T>(&self, change: impl FnOnce(&mut AnswerSheet) -> T) -> io::Result<T> {
+        let _lock = lock(&self.folder, "marks")?;
+        let before = self.read()?;
+        let mut sheet = before.clone();
+        let result = change(&mut sheet);
+        if sheet != before {
+            replace(&self.path(), serde_json::to_vec_pretty(&sheet)?, Access::Private)?;
+        }
+        Ok(result)
     }
 }
 
 impl AnswerSheet {
     pub const FILE: &str = "written-answers.csv";
-
-    /// Reads the sheet as any spreadsheet saves it.
-    pub fn read(file: &str, bytes: &[u8]) -> Result<SavedSheet, Vec<Diagnostic>> {
-        let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
-        let found = SEPARATORS.into_iter().find_map(|separator| Columns::find(table.records(separator)));
-        let Some((columns, rows)) = found else {
-            let problem = Diagnostic::of_file(
-                file,
-                text!("the first row must have the columns key, points and comment"),
-            );
-            return Err(vec![
-                problem
-                    .with_help(text!("to get a new sheet with the points of the last run, delete this file")),
-            ]);
-        };
-        let mut sheet = AnswerSheet::default();
-        let mut problems = Vec::new();
-        for row in &rows {
-            let cell = row.cell(Some(columns.points));
-            let comment = row.cell(Some(columns.comment));
-            let points = parse_number(cell).filter(|points| *points >= 0.0);
-            if points.is_none() && !cell.is_empty() {
-                let message = text!(
-                    "`{cell}` is not a number of points; enter a number such as 2.5, or leave the cell empty"
-                );
-                problems.push(table.problem(row, message));
-            }
-            sheet.0.insert(
-                row.cell(Some(columns.key)).to_lowercase(),
-                Marking { points, comment: without_apostrophe(comment).to_owned() },
-            );
-        }
-        let mut cells = rows.iter().flat_map(|row| row.cells.iter().enumerate());
-        let has_own_columns =
-            cells.any(|(index, cell)| !cell.is_empty() && !columns.written.contains(&index));
-        if problems.is_empty() {
-            Ok(SavedSheet { marks: sheet, has_own_columns, guess: table.guess })
-        } else {
-            Err(problems)
-        }
-    }
-
-    pub fn of_class(class: &Path) -> io::Result<AnswerSheet> {
-        Ok(read_json(&class.join(MARKS))?.unwrap_or_default())
-    }
-
-    /// Changes the marks of a class, while nobody else does.
-    pub fn change_in_class<T>(class: &Path, change: impl FnOnce(&mut AnswerSheet) -> T) -> io::Result<T> {
-        let _lock = lock(class, "marks")?;
-        let before = AnswerSheet::of_class(class)?;
-        let mut sheet = before.clone();
-        let result = change(&mut sheet);
-        if sheet != before {
-            replace(&class.join(MARKS), serde_json::to_vec_pretty(&sheet)?, Access::Private)?;
-        }
-        Ok(result)
-    }
 
     pub fn get(&self, key: &str) -> Marking {
         self.0.get(key).cloned().unwrap_or_default()
@@ -207,171 +251,102 @@ impl AnswerSheet {
     }
 
     pub fn remove_empty_rows(&mut self) {
-        self.0.retain(|_, marking| *marking != Marking::default());
+        self.0.retain(|_, marking| !marking.is_empty());
     }
 
     /// Adds what was entered into a spreadsheet since the run that wrote it, and the marks that only that run knows. Returns
-    /// their number. An empty row changes nothing, because the answer may have been marked on the instructor's page in the meantime.
-    pub fn take_over(&mut self, spreadsheet: &AnswerSheet, previous: Option<&StoredGradebook>) -> usize {
-        let marks = previous.into_iter().flat_map(StoredGradebook::written_marks);
-        let exported: BTreeMap<&String, Marking> = marks.map(|mark| (&mark.key, mark.marking())).collect();
-        let empty = Marking::default();
-
-        let mut changes = BTreeMap::new();
-        for (&key, marking) in &exported {
-            if !self.0.contains_key(key) && *marking != empty {
-                changes.insert(key, marking);
-            }
+    /// their number.
+    pub fn take_over(
+        &mut self,
+        spreadsheet: &AnswerSheet,
+        previous: Option<&StoredGradebook>,
+        empty_rows: EmptyRows,
+    ) -> usize {
+        let exported = previous.map(StoredGradebook::sheet).unwrap_or_default();
+        let mut changes = exported.clone();
+        changes.0.retain(|key, marking| !self.0.contains_key(key) && !marking.is_empty());
+        let mut edits = spreadsheet.edits_since(&exported.as_read_back());
+        if empty_rows == EmptyRows::ChangeNothing {
+            edits.remove_empty_rows();
         }
-        for (key, marking) in &spreadsheet.0 {
-            let is_unedited = exported.get(key).is_some_and(|before| {
-                before.points == marking.points && without_apostrophe(&before.comment) == marking.comment
-            });
-            if !is_unedited && *marking != empty {
-                changes.insert(key, marking);
-            }
-        }
-        changes.retain(|key, marking| self.0.get(*key) != Some(marking));
-
-        for (key, marking) in &changes {
-            self.set(key, (*marking).clone());
-        }
-        changes.len()
+        changes.set_all(&edits);
+        changes.0.retain(|key, marking| self.0.get(key) != Some(marking));
+        self.set_all(&changes)
     }
 
-    /// Returns the marks for a submission's answers. Those of the previous gradebook replace missing rows.
-    pub(super) fn marks(
+    /// Brings a mark up to date with this sheet and its rubric. If the sheet lacks its row, it keeps what was entered.
+    pub fn updated(&self, lab: &str, mark: &WrittenMark) -> WrittenMark {
+        let Marking { points, comment, items: names } =
+            self.0.get(&mark.key).cloned().unwrap_or_else(|| mark.marking());
+        let rubric = Rubric { lab, question: &mark.question };
+        let mut items = self.items(rubric);
+        items.retain(|item| names.contains(&item.name));
+        let unknown_items = names.into_iter().filter(|name| !self.has_had_item(rubric, name)).collect();
+        WrittenMark { points, comment, items, unknown_items, ..mark.clone() }
+    }
+
+    /// Gives a grade the marks for its submission. Those of the previous gradebook replace missing rows.
+    pub(super) fn mark(
         &self,
         lab: &str,
         graded: &GradedSubmission,
         earlier: Option<&Grade>,
-    ) -> Vec<WrittenMark> {
-        let answers = graded.work.iter().flat_map(|work| &work.written);
-        let marks = answers.map(|(question, answer)| {
-            // The letter keeps a spreadsheet from reading the key as a number.
-            let key = format!("k{:016x}", fnv1a(format!("{lab}\0{question}\0{}", answer.text).as_bytes()));
+        grade: &mut Grade,
+    ) {
+        let find = |question: &str, key: String, points_max: u32| {
             let stored = earlier.into_iter().flat_map(Grade::all_marks).find(|mark| mark.key == key);
-            let marking = self.0.get(&key).cloned().or(stored.map(WrittenMark::marking));
-            let Marking { points, comment } = marking.unwrap_or_default();
-            WrittenMark { question: question.clone(), key, points, points_max: answer.points_max, comment }
-        });
-        marks.collect()
+            let stored = stored.cloned().unwrap_or_default();
+            self.updated(lab, &WrittenMark { question: question.to_owned(), key, points_max, ..stored })
+        };
+        for (question, answer) in graded.work.iter().flat_map(|work| &work.written) {
+            let key = key(ANSWER_PREFIX, [lab, question, &answer.text]);
+            grade.written.push(find(question, key, answer.points_max));
+        }
+        if graded.outcome == Outcome::Graded {
+            let key = key(SUBMISSION_PREFIX, [lab, author(graded), &graded.work_digest]);
+            grade.adjustment = Some(find(WHOLE_SUBMISSION, key, graded.points_max));
+        }
     }
 
-    /// Returns the marks for a student's answers that no longer count.
-    pub(super) fn replaced_marks(&self, earlier: &Grade, current: &[WrittenMark]) -> Vec<WrittenMark> {
-        let mut marks: Vec<WrittenMark> = earlier.all_marks().cloned().collect();
-        marks.retain(|mark| current.iter().all(|other| other.key != mark.key));
-        for mark in &mut marks {
-            if let Some(Marking { points, comment }) = self.0.get(&mark.key) {
-                mark.points = *points;
-                mark.comment.clone_from(comment);
+    /// Returns the marks for a student's work that no longer counts, the latest first.
+    pub(super) fn replaced_marks(&self, lab: &str, earlier: &Grade, current: &Grade) -> Vec<WrittenMark> {
+        let replaced = earlier.all_marks().filter(|mark| current.marks().all(|other| other.key != mark.key));
+        replaced.map(|mark| self.updated(lab, mark)).filter(|mark| !mark.marking().is_empty()).collect()
+    }
+
+    /// Warns if rows with points belong to no work.
+    pub(super) fn unused_rows<'a>(&self, grades: impl Iterator<Item = &'a Grade>) -> Option<Text> {
+        let mut unused = self.0.clone();
+        for grade in grades {
+            // The grade itself asks about the mark of a replaced submission.
+            let asked = grade.earlier_written.iter().filter(|mark| mark.is_of_submission());
+            for mark in grade.marks().chain(asked) {
+                unused.remove(&mark.key);
             }
         }
-        marks.retain(|mark| mark.points.is_some() || !mark.comment.is_empty());
-        marks
-    }
-
-    /// Warns if rows with points belong to no answer.
-    pub(super) fn unused_rows(&self, rows: &[Row]) -> Option<Text> {
-        let used: BTreeSet<&String> = rows
-            .iter()
-            .flat_map(|row| &row.grades)
-            .flat_map(|grade| &grade.written)
-            .map(|mark| &mark.key)
-            .collect();
-        let count =
-            self.0.iter().filter(|(key, marking)| marking.points.is_some() && !used.contains(key)).count();
+        unused.retain(|key, marking| {
+            !is_item_key(key) && (marking.points.is_some() || !marking.items.is_empty())
+        });
+        let count = unused.len();
         let file = AnswerSheet::FILE;
         (count > 0).then(|| text!("{file}: the points in some rows ({count}) no longer count, because the answer was replaced or the key was edited"))
     }
 }
 
-impl SheetFile {
-    /// Replaces the sheet, unless it was saved since it was read. If it has anything that the new one and the gradebook's
-    /// `rows` lack, or may have been misread, a copy is kept.
-    pub(super) fn replace(&self, content: &str, rows: &[Row], output: &Output) -> io::Result<Replacement> {
-        let mut file = self.file.clone();
-        if file.has_changed()? {
-            return Ok(Replacement::ChangedMeanwhile);
-        }
-        if file.content() == Some(content.as_bytes()) {
-            return Ok(Replacement::Done);
-        }
-        let marks = rows.iter().flat_map(|row| &row.grades).flat_map(Grade::all_marks);
-        let keys: BTreeSet<&String> = marks.map(|mark| &mark.key).collect();
-        let mut saved = self.saved.marks.0.iter();
-        let has_other_marks =
-            saved.any(|(key, marking)| *marking != Marking::default() && !keys.contains(key));
-        if let Some(old) = file.content()
-            && (self.saved.has_own_columns || has_other_marks || self.saved.guess.is_some())
-        {
-            let copy = copy_aside(file.path(), old, "edited")?;
-            output.note_kept(KeptFile { path: file.path().to_owned(), copy });
-        }
-        file.replace(content, Access::Private)
-    }
+fn key(prefix: char, parts: [&str; 3]) -> String {
+    format!("{prefix}{:016x}", fnv1a(parts.join("\0").as_bytes()))
 }
 
-/// One answer in the sheet.
-struct SheetRow<'a> {
-    lab: &'a str,
-    question: String,
-    /// The ids of all students who gave the answer, separated by commas.
-    students: String,
-    answer: &'a str,
-    mark: &'a WrittenMark,
+pub(super) fn is_submission_key(key: &str) -> bool {
+    key.starts_with(SUBMISSION_PREFIX)
 }
 
-impl SheetRow<'_> {
-    /// Formats the cells in the order of [`HEADER`].
-    fn to_csv(&self) -> String {
-        line(&[
-            self.lab.to_owned(),
-            self.question.clone(),
-            self.students.clone(),
-            self.answer.to_owned(),
-            self.mark.points.map(|points| points.to_string()).unwrap_or_default(),
-            self.mark.points_max.to_string(),
-            self.mark.comment.clone(),
-            self.mark.key.clone(),
-        ])
-    }
-}
-
-impl Gradebook {
-    /// Returns the sheet with the answers to each question next to each other, or `None` if there are no answers.
-    pub(super) fn answer_sheet(&self, language: Language) -> Option<String> {
-        let mut out = String::new();
-        for (index, lab) in self.labs.iter().enumerate() {
-            out.extend(self.sheet_rows(index, lab, language).iter().map(SheetRow::to_csv));
-        }
-        (!out.is_empty()).then(|| format!("{BYTE_ORDER_MARK}{}{out}", line(&HEADER.map(str::to_owned))))
-    }
-
-    /// Returns the rows for one lab, by question and then by student. Students with the same answer share a row.
-    fn sheet_rows<'a>(&'a self, index: usize, lab: &'a GradedLab, language: Language) -> Vec<SheetRow<'a>> {
-        let mut rows: Vec<SheetRow<'a>> = Vec::new();
-        let mut row_of_key: BTreeMap<&str, usize> = BTreeMap::new();
-        for Row { student, grades, .. } in &self.rows {
-            let grade = &grades[index];
-            let Some(work) = lab.submission(grade).and_then(|graded| graded.work.as_ref()) else { continue };
-            for (mark, answer) in grade.written.iter().zip(work.written.values()) {
-                if let Some(&shared) = row_of_key.get(mark.key.as_str()) {
-                    rows[shared].students += &format!(", {}", student.id);
-                    continue;
-                }
-                row_of_key.insert(&mark.key, rows.len());
-                rows.push(SheetRow {
-                    lab: &lab.class.lab,
-                    question: answer.question.in_language(language),
-                    students: id_cell(&student.id),
-                    answer: &answer.text,
-                    mark,
-                });
-            }
-        }
-        rows.sort_by(|a, b| a.mark.question.cmp(&b.mark.question));
-        rows
+/// Tells students with the same files apart, by a name that no change of the roster affects. In a class, each version of
+/// the work has a digest of its own.
+fn author(graded: &GradedSubmission) -> &str {
+    match &graded.source {
+        Some(_) if is_of_class(graded) => "",
+        Some(source) => source.group.as_ref().unwrap_or(&source.name),
+        None => &graded.student,
     }
 }

@@ -94,7 +94,7 @@ impl Page<'_> {
         let class = &self.gradebook.labs[lab].class;
         let replayed = class.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded).count();
         let mut checks = Vec::new();
-        for check in class.findings() {
+        for check in class.findings_beside_desk() {
             let groups = check.groups.iter().map(|group| Group {
                 cause: group.first_cause.as_ref().map(|cause| self.localize(cause).to_owned()),
                 ..self.group(&group.summary, &group.students, replayed, &links)

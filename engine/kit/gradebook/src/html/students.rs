@@ -281,6 +281,8 @@ impl Page<'_> {
         let mut notes: Vec<String> =
             late.iter().chain(&exam).map(|note| self.localize(note).to_owned()).collect();
         notes.extend(grade.reason.as_deref().map(shortened));
+        let by_hand = grade.adjustment.as_ref().filter(|mark| mark.has_effect());
+        notes.extend(by_hand.map(|mark| shortened(&mark.describe().in_language(self.language))));
         if let Some(submission) = submission {
             let refusal =
                 if submission.outcome == Outcome::Graded { None } else { submission.problems.first() };

@@ -38,6 +38,7 @@ fn graded(student: &str, seed: u64, wrong: &[&str], steps: &[&str]) -> GradedSub
         written: Default::default(),
         exam: None,
         is_only_source: false,
+        is_manifests: false,
         variants: Default::default(),
         differences: Default::default(),
         fingerprint: serde_json::from_value(json!({"seed": seed})).unwrap(),

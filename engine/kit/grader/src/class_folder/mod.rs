@@ -5,7 +5,7 @@
 //! class.json                the class's identity, its tokens, the times of exams and the instructor's decisions
 //! roster.csv                the roster, or a link to it; further ones are roster-2.csv and so on
 //! grading.yaml              the policy, or a link to it
-//! marks.json                the points and comments for written answers
+//! marks.json                the marks by hand, and their rubrics
 //! decisions.json            the answers to the grader's questions
 //! teams/LAB.json            the teams of a lab
 //! changes.jsonl             who has changed what
@@ -27,6 +27,7 @@ mod settings;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use labkit_gradebook::MarksFile;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_submissions::roster::Roster;
 use labkit_text::{Language, Text};
@@ -53,6 +54,18 @@ pub const STUDENT_COPY: &str = ".student.json";
 
 pub fn is_class_folder(path: &Path) -> bool {
     path.join(SETTINGS).is_file() && path.join(WORK).is_dir()
+}
+
+/// Returns the folder of the class whose own gradebook is in `out`.
+pub(crate) fn class_of_gradebook(out: &Path) -> Option<PathBuf> {
+    let out = std::path::absolute(out).ok()?;
+    let class = out.parent()?;
+    (out.ends_with(GRADEBOOK) && is_class_folder(class)).then(|| class.to_owned())
+}
+
+/// Returns the file in which the desk stores its marks for the results in `out`.
+pub(crate) fn marks_of_results(out: &Path) -> MarksFile {
+    class_of_gradebook(out).map_or_else(|| MarksFile::in_results(out), |class| MarksFile::of_class(&class))
 }
 
 /// Returns the path of one of the class's rosters. `index` counts from 0.

@@ -6,7 +6,7 @@ use std::{fs, io};
 use labkit_files::{Access, KeptFile, set_aside};
 use labkit_gradebook::output::{Output, shared_folder};
 use labkit_gradebook::stored::entries;
-use labkit_gradebook::{AnswerSheet, OVERVIEW, StoredGradebook};
+use labkit_gradebook::{AnswerSheet, MarksFile, OVERVIEW, StoredGradebook};
 use labkit_text::Text;
 
 use super::unlisted::{COPIES, convert_all, is_folder_of_lab};
@@ -34,7 +34,8 @@ fn remove_sheet(class: &Path, out: &Path, output: &Output) -> io::Result<()> {
     }
     if let Ok(saved) = AnswerSheet::read(AnswerSheet::FILE, &fs::read(&path)?) {
         let previous = StoredGradebook::read(out).ok().flatten();
-        AnswerSheet::change_in_class(class, |marks| marks.take_over(&saved.marks, previous.as_ref()))?;
+        let file = MarksFile::of_class(class);
+        file.change(|marks| marks.take_over(&saved.marks, previous.as_ref(), file.empty_rows()))?;
         if !saved.has_own_columns {
             return fs::remove_file(path);
         }

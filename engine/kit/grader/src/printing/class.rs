@@ -103,6 +103,12 @@ fn print_groups(screen: &Screen, class: &ClassReport) {
         let line = format!("{}: {}", students.len(), summary.for_language(screen.language));
         screen.print_lines(screen.wrap("    ", truncate(&line, 2 * screen.width)));
     };
+    if class.has_deviations() {
+        screen.print_prose(text!(
+            "To see who differs from the solution in the same way, open the desk: on the wall, or with labkit grade --desk."
+        ));
+        return screen.print("");
+    }
     let mut findings = class.findings();
     findings.retain(|check| check.groups[0].students.len() > 1);
     if !findings.is_empty() {

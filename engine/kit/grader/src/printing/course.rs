@@ -46,6 +46,9 @@ fn print_grades(screen: &Screen, format: Format, run: &Run<'_>, course: &CourseR
             let folder =
                 class.folder.as_deref().map(|path| OutputFolder { path, has_summary: class.has_summary });
             print_class(screen, format, &class.report, folder);
+            if format == Format::Text {
+                print_adjustments(screen, &course.gradebook, &class.report.lab);
+            }
         }
         return;
     }
@@ -57,6 +60,25 @@ fn print_grades(screen: &Screen, format: Format, run: &Run<'_>, course: &CourseR
             print_student_table(screen, gradebook);
             print_lab_table(screen, gradebook);
         }
+    }
+}
+
+/// Prints the scores in a lab that a mark by hand has changed, because its table has only the points of the checks.
+fn print_adjustments(screen: &Screen, gradebook: &Gradebook, lab: &str) {
+    let Some(index) = gradebook.labs.iter().position(|graded| graded.class.lab == lab) else { return };
+    let most = gradebook.labs[index].points_max();
+    let mut lines = Vec::new();
+    for row in &gradebook.rows {
+        let grade = &row.grades[index];
+        if let Some(mark) = grade.adjustment.as_ref().filter(|mark| mark.has_effect()) {
+            let score = grade.score.map_or_else(|| "-".to_owned(), |score| score.to_string());
+            let student = truncate(&row.student.id, NAME_WIDTH_MAX);
+            lines.push(format!("  {student}  {score}/{most}  {}", screen.localize(mark.describe())));
+        }
+    }
+    if !lines.is_empty() {
+        screen.print(text!("The scores with your marks by hand:"));
+        lines.iter().for_each(|line| screen.print(truncate(line, screen.width)));
     }
 }
 
@@ -90,7 +112,7 @@ fn print_files(screen: &Screen, files: &WrittenFiles) {
     let gradebook = files.gradebook.display();
     screen.print(text!("Gradebook: {gradebook}"));
     if let Some(sheet) = files.answer_sheet.as_ref().map(|path| path.display()) {
-        screen.print(text!("Written answers: {sheet}"));
+        screen.print(text!("To mark by hand: {sheet}"));
     }
     let mut unchanged = Vec::new();
     for (path, has_changed) in &files.imports {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use labkit_files::EditableFile;
-use labkit_gradebook::{AnswerSheet, SheetFile};
+use labkit_gradebook::{AnswerSheet, Context, SheetFile};
 use labkit_text::{Text, text};
 
 use super::error::RunError;
@@ -11,7 +11,9 @@ use super::host::Host;
 use super::inputs::Inputs;
 use super::of_class;
 use super::options::RunOptions;
-use crate::class_folder::{POLICY, describe_problems, is_class_folder, roster_files, shown_path};
+use crate::class_folder::{
+    POLICY, describe_problems, is_class_folder, marks_of_results, roster_files, shown_path,
+};
 
 /// Reads the sheet in the output folder, which may have none.
 pub(super) fn read_sheet(out: &Path) -> Result<SheetFile, RunError> {
@@ -19,6 +21,22 @@ pub(super) fn read_sheet(out: &Path) -> Result<SheetFile, RunError> {
     let file = EditableFile::read(&path).map_err(|error| RunError::Read(path.clone(), error))?;
     let saved = file.content().map(|content| AnswerSheet::read(&path.display().to_string(), content));
     Ok(SheetFile { saved: saved.transpose().map_err(RunError::Invalid)?.unwrap_or_default(), file })
+}
+
+/// If the desk has stored marks for the results in `out`, merges the edits of the sheet into them, and makes the run use
+/// the result.
+pub(super) fn add_marks_of_desk(out: &Path, context: &mut Context) -> Result<(), RunError> {
+    let file = marks_of_results(out);
+    if !file.path().exists() {
+        return Ok(());
+    }
+    let merged = file.change(|marks| {
+        marks.take_over(&context.sheet, context.previous.as_ref(), file.empty_rows());
+        marks.clone()
+    });
+    let merged = merged.map_err(|error| RunError::Read(out.to_owned(), error))?;
+    context.spreadsheet = Some(std::mem::replace(&mut context.sheet, merged));
+    Ok(())
 }
 
 /// Reads the rosters and the policy, to notice a later change. A class server notices that by itself.
@@ -61,6 +79,11 @@ impl Inputs {
                     &mut self.warnings,
                 );
             }
+        } else if self.context.spreadsheet.is_some()
+            && let Err(error) = marks_of_results(out).change(|marks| marks.set_all(&edits))
+        {
+            // The sheet stays as it is, so the next run finds these edits.
+            return self.warnings.push(Text::of_io_error(&error));
         }
         self.context.sheet.set_all(&edits);
         self.sheet_file = Some(latest);

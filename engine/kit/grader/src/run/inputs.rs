@@ -18,7 +18,7 @@ use labkit_submissions::roster::table::TABLE_BYTES_MAX;
 use labkit_text::{Text, text};
 
 use super::decide::{self, NewDecision};
-use super::edited::{read_sheet, read_sources};
+use super::edited::{add_marks_of_desk, read_sheet, read_sources};
 use super::error::RunError;
 use super::host::Host;
 use super::of_class;
@@ -91,6 +91,8 @@ impl Inputs {
         if inputs.context.class.is_some() {
             policy = of_class::policy(options, &mut inputs.warnings);
             of_class::share_marks(host, path, &mut inputs.context, &mut inputs.warnings)?;
+        } else if let Some(out) = &inputs.gradebook_folder {
+            add_marks_of_desk(out, &mut inputs.context)?;
         }
         inputs.continue_gradebook(policy.is_some())?;
         if let Some(path) = &policy {
@@ -185,6 +187,7 @@ impl Inputs {
         // A pod runs as a user that the instructor is not.
         let access = if options.shards.is_some() { Access::Usual } else { Access::Private };
         let needs_gradebook = has_written_answers
+            || options.for_desk
             || options.lab.is_none()
             || !options.rosters.is_empty()
             || options.policy.is_some();

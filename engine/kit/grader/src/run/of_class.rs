@@ -6,26 +6,19 @@ use std::path::{Path, PathBuf};
 use labkit_files::set_aside;
 use labkit_gradebook::MARKS;
 use labkit_gradebook::stored::lock;
-use labkit_gradebook::{AnswerSheet, Context};
+use labkit_gradebook::{AnswerSheet, Context, EmptyRows, MarksFile};
 use labkit_text::{Text, text};
 
 use super::error::RunError;
 use super::host::Host;
 use super::options::RunOptions;
-use crate::class_folder::{GOOD_POLICY, GRADEBOOK, POLICY, is_class_folder, shown_path};
+use crate::class_folder::{GOOD_POLICY, POLICY, class_of_gradebook, shown_path};
 
 /// Locks the output folder if it is the gradebook of a class, which the class server also writes. Waits for the
 /// server's own run to end.
 pub fn lock_gradebook(options: &RunOptions) -> Result<Option<File>, RunError> {
-    let Some(out) = options.out.as_ref().and_then(|out| std::path::absolute(out).ok()) else {
-        return Ok(None);
-    };
-    match out.parent() {
-        Some(class) if out.ends_with(GRADEBOOK) && is_class_folder(class) => {
-            lock(class, "gradebook").map(Some).map_err(|error| RunError::Write(class.to_owned(), error))
-        }
-        _ => Ok(None),
-    }
+    let Some(class) = options.out.as_deref().and_then(class_of_gradebook) else { return Ok(None) };
+    lock(&class, "gradebook").map(Some).map_err(|error| RunError::Write(class, error))
 }
 
 /// Returns the policy to grade with. Warns unless that is the one that the wall shows.
@@ -61,7 +54,9 @@ pub(super) fn share_marks(
     context: &mut Context,
     warnings: &mut Vec<Text>,
 ) -> Result<(), RunError> {
-    let take_over = |marks: &mut AnswerSheet| marks.take_over(&context.sheet, context.previous.as_ref());
+    let take_over = |marks: &mut AnswerSheet| {
+        marks.take_over(&context.sheet, context.previous.as_ref(), EmptyRows::ChangeNothing)
+    };
     let mut marks = read_marks(class, warnings)?;
     let has_new = take_over(&mut marks) > 0;
     let keeps_marks = context.class.as_ref().is_some_and(|terms| terms.keeps_marks);
@@ -79,7 +74,7 @@ pub(super) fn store_marks(
     enter: impl FnOnce(&mut AnswerSheet) -> usize,
     warnings: &mut Vec<Text>,
 ) {
-    let stored = AnswerSheet::change_in_class(class, enter).and_then(|count| {
+    let stored = MarksFile::of_class(class).change(enter).and_then(|count| {
         host.record_change(
             class,
             None,
@@ -94,7 +89,7 @@ pub(super) fn store_marks(
 
 /// Reads the marks of a class. A damaged file is set aside, but one that cannot be read is an error.
 fn read_marks(class: &Path, warnings: &mut Vec<Text>) -> Result<AnswerSheet, RunError> {
-    let error = match AnswerSheet::of_class(class) {
+    let error = match MarksFile::of_class(class).read() {
         Ok(marks) => return Ok(marks),
         Err(error) => error,
     };

@@ -51,6 +51,8 @@ pub struct RunOptions {
     pub language: Language,
     /// Whether a class server has started the run.
     pub for_wall: bool,
+    /// Whether the desk opens with the results. Its marks need a gradebook.
+    pub for_desk: bool,
 
     pub shards: Option<u64>,
     /// The value of [`super::SHARD_VARIABLE`].

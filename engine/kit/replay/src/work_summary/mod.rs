@@ -43,6 +43,7 @@ pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report)
         written: written_answers(&lab.lab, &submission.answers),
         exam: played.and_then(|played| played.exam),
         is_only_source: played.is_none() && has_only_programs,
+        is_manifests: submission.steps.iter().any(|step| step.found_object().is_some()),
         fingerprint: fingerprint::of(lab, submission, report),
         variants: variants.iter().map(|(name, value)| (name.clone(), plain_text(value))).collect(),
         ..Work::default()

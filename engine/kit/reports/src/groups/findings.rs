@@ -67,6 +67,19 @@ struct Failure<'a> {
 }
 
 impl ClassReport {
+    /// Whether any work differs from the facts of a drafted lab. The desk shows those differences.
+    pub fn has_deviations(&self) -> bool {
+        self.submissions
+            .iter()
+            .filter_map(|graded| graded.work.as_ref())
+            .any(|work| !work.deviations.is_empty())
+    }
+
+    /// Returns the [`ClassReport::findings`], unless the desk groups the mistakes of this lab.
+    pub fn findings_beside_desk(&self) -> Vec<CheckGroups> {
+        if self.has_deviations() { Vec::new() } else { self.findings() }
+    }
+
     /// Returns the checks that any submission fails, those with the most failures first.
     pub fn findings(&self) -> Vec<CheckGroups> {
         let mut failures: BTreeMap<String, Vec<Failure<'_>>> = BTreeMap::new();

@@ -33,6 +33,9 @@ pub struct Work {
     /// Whether the submission has only programs, and no live run.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_only_source: bool,
+    /// Whether the submission consists of manifests.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_manifests: bool,
     pub fingerprint: Fingerprint,
     /// The values of the variants that it was graded with.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
