@@ -103,6 +103,11 @@ date:
   ways:
     - {points: 2, does: [run: "kubectl create configmap NAME -o jsonpath='{.metadata.creationTimestamp}'", answer: COPIED]}
     - {points: 1, does: [run: kubectl create configmap NAME, answer: "2020-01-01T00:00:00Z"]}
+manifests:
+  checks: [has: configmap/NAME, applied: all]
+  ways:
+    - {points: 2, does: [run: kubectl create configmap NAME]}
+    - {points: 1, does: [run: kubectl create secret generic NAME]}
 cron-job:
   setup:
     - kubectl: create namespace NAME
