@@ -27,11 +27,12 @@ pub(crate) struct Aliases {
 }
 
 /// A choice, with the stored objects that it was made for.
-#[derive(Clone)]
 struct CachedChoice {
     state: Vec<Bytes>,
     best: BestChoice,
 }
+
+type Cache = Arc<tokio::sync::Mutex<Option<CachedChoice>>>;
 
 impl Aliases {
     pub fn new(
@@ -70,18 +71,17 @@ impl Aliases {
     /// Returns the best choice for the cluster as it is now, without running a trial. It is cached, because all checks ask
     /// for it after each change.
     pub async fn choose(&self, run: &Arc<Run>) -> Result<BestChoice, Text> {
+        let cache = run.trace_folds().update(&self.definitions, |cache: &mut Cache, _| cache.clone());
+        // The checks ask at the same time. Hold the lock during the search, so that the others wait for its result.
+        let mut cached = cache.lock().await;
         let state = stored_objects(run);
-        let folds = run.trace_folds();
-        let cached = folds.update(&self.definitions, |cached: &mut Option<CachedChoice>, _| cached.clone());
-        let previous = match cached {
-            Some(cached) if cached.state == state => return Ok(cached.best),
-            Some(cached) => cached.best.choice,
+        let previous = match &*cached {
+            Some(cached) if cached.state == state => return Ok(cached.best.clone()),
+            Some(cached) => cached.best.choice.clone(),
             None => Choice::new(),
         };
         let best = self.search(run, &previous)?.best_choice().await;
-        folds.update(&self.definitions, |cached, _| {
-            *cached = Some(CachedChoice { state, best: best.clone() })
-        });
+        *cached = Some(CachedChoice { state, best: best.clone() });
         Ok(best)
     }
 
@@ -110,6 +110,12 @@ impl Aliases {
             variables.push(Variable { alias, candidates });
         }
         Ok(Search::new(run, &self.goals, variables))
+    }
+
+    /// Whether two aliases select from the same kind, so that each change of the cluster needs a search.
+    pub fn compete(&self) -> bool {
+        let kinds: BTreeSet<&String> = self.definitions.iter().map(|(_, objects)| &objects.kind).collect();
+        kinds.len() < self.definitions.len()
     }
 
     fn has_usual_name(&self, alias: &str, object: &ObjectRef) -> bool {

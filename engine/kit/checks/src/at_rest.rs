@@ -341,6 +341,7 @@ pub(crate) async fn evaluate_until(
         let pause = interval.min(deadline.saturating_sub(run.now()));
         // The check is evaluated again after a change and after the pause alike.
         let _ = tokio::time::timeout(pause, await_change(run, check, seen, state)).await;
+        check.await_next_search(run, deadline.saturating_sub(run.now())).await;
     }
 }
 

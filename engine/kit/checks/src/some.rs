@@ -4,6 +4,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use labkit_api::Scope;
 use labkit_notation::objects::{ObjectRef, built_in_kind};
@@ -94,6 +95,17 @@ impl Check {
         match names.iter().find(|alias| !best.choice.contains_key(*alias)) {
             Some(alias) => Err(with_certainty(CheckResult::unmet(of_task.shortage(run, alias)), &best)),
             None => Ok(best),
+        }
+    }
+
+    /// Waits for the next full second if the check's aliases compete, but at most for `time_left`. Pods cause dozens of changes
+    /// while they start, and all checks then share one search for each second. A state has to last for minutes anyway.
+    pub(crate) async fn await_next_search(&self, run: &Run, time_left: Duration) {
+        let is_plain_state = self.must_last() && self.always.is_none() && self.throughout.is_none();
+        if is_plain_state && self.aliases.as_ref().is_some_and(|aliases| aliases.of_task.compete()) {
+            let now = run.now();
+            let next_second = Duration::from_secs(now.as_secs() + 1);
+            tokio::time::sleep(next_second.saturating_sub(now).min(time_left)).await;
         }
     }
 

@@ -232,6 +232,7 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, until:
         }
         let next = check.poll_interval().map_or(deadline, |interval| deadline.min(Instant::now() + interval));
         run.wait_for_change_until(seen, next).await;
+        check.await_next_search(run, deadline.saturating_duration_since(Instant::now())).await;
     }
 }
 
