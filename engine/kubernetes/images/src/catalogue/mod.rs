@@ -287,6 +287,11 @@ impl Default for Image {
 }
 
 impl Image {
+    /// A directory that the real program writes to, and the simulated one does not.
+    pub fn unwritten_directory(&self) -> Option<&str> {
+        self.built_in.unwritten.as_deref()
+    }
+
     /// Whether a real registry may lack an image that labkit pulls under this name.
     pub fn is_doubtful(&self, name: &ImageName) -> bool {
         self.is_unknown || name.tag().is_some_and(|tag| self.built_in.is_doubtful(tag))

@@ -1,6 +1,7 @@
 //! Outcomes: checks that name what a student has to achieve, such as `runs: deployment/web`. Each gets time to settle.
 //!
-//! `amount` and `pod_traits` are fields that several have. `containers` reads the containers of a pod.
+//! `amount` and `pod_traits` are fields that several have. `containers` reads the containers of a pod, and `stored_data`
+//! their volumes.
 
 mod amount;
 mod can_only;
@@ -13,6 +14,7 @@ mod pod_traits;
 mod pods;
 mod release;
 mod runs;
+mod stored_data;
 
 use labkit_notation::duration::LabDuration;
 

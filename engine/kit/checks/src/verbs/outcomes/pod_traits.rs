@@ -108,6 +108,8 @@ pub(super) struct PodTraits<'a> {
 pub(super) struct ObservedPod {
     pod: Arc<Pod>,
     variables: BTreeMap<String, Vec<String>>,
+    /// False unless the check asks for it.
+    pub is_persistent: bool,
 }
 
 impl Deref for ObservedPod {
@@ -128,7 +130,7 @@ impl PodTraits<'_> {
             for name in self.env.keys() {
                 variables.insert(name.clone(), self.values_of(name, pod, run).await);
             }
-            pods.push(ObservedPod { pod: pod.clone(), variables });
+            pods.push(ObservedPod { pod: pod.clone(), variables, is_persistent: false });
         }
         pods
     }

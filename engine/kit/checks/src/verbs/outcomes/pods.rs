@@ -21,6 +21,7 @@ use serde_json::{Value, json};
 
 use super::amount::Amount;
 use super::pod_traits::{ObservedPod, with_pod_traits};
+use super::stored_data;
 use crate::check_verb::{CheckVerb, Input, Sort};
 
 with_pod_traits! {
@@ -33,7 +34,8 @@ with_pod_traits! {
         #[serde(default, skip_serializing_if = "ObjectRef::is_missing")]
         pub of: ObjectRef,
         /// The state of the pods. Restarted means since the start of the task or the trial. Answered means that another
-        /// pod has answered the latest request that the pod has sent to it.
+        /// pod has answered the latest request that the pod has sent to it. Persistent means that a container keeps data in the
+        /// volume of a claim.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub are: Option<PodState>,
         /// The number of objects that must match. By default, all must match, and there must be one.
@@ -56,13 +58,19 @@ pub enum PodState {
     Ready,
     Restarted,
     Answered,
+    Persistent,
     Succeeded,
     Failed,
     Terminating,
 }
 
 impl PodState {
-    fn applies_to(self, pod: &Pod, run: &Run) -> bool {
+    /// Whether the state is inside the containers, where no object shows it.
+    fn is_internal(self) -> bool {
+        matches!(self, PodState::Answered | PodState::Persistent)
+    }
+
+    fn applies_to(self, pod: &ObservedPod, run: &Run) -> bool {
         match self {
             PodState::Unscheduled => pod.spec().node_name.is_none(),
             PodState::Scheduled => pod.spec().node_name.is_some(),
@@ -76,6 +84,7 @@ impl PodState {
             PodState::Answered => {
                 run.simulation().calls_of(pod.uid()).iter().any(|call| is_answered(call, pod))
             }
+            PodState::Persistent => pod.is_persistent,
             PodState::Succeeded => pod.phase() == "Succeeded",
             PodState::Failed => pod.phase() == "Failed",
             PodState::Terminating => pod.is_terminating(),
@@ -95,6 +104,9 @@ impl PodState {
             }
             PodState::Answered => {
                 vec![Fact::new(text!("answered requests"), 0).wanting(Amount::SOME.wanted())]
+            }
+            PodState::Persistent => {
+                vec![Fact::new(text!("files in the volume of a claim"), 0).wanting(Amount::SOME.wanted())]
             }
             _ => vec![status().wanting(Datum::plain(format!("{self:?}")))],
         };
@@ -119,11 +131,11 @@ fn has_restarted(container: &ContainerStatus, since: Timestamp) -> bool {
 
 impl CheckVerb for Pods {
     fn is_portable(&self) -> bool {
-        self.are != Some(PodState::Answered)
+        !self.are.is_some_and(PodState::is_internal)
     }
 
     fn input(&self) -> Input {
-        if self.are == Some(PodState::Answered) { Input::Containers } else { Input::State }
+        if self.are.is_some_and(PodState::is_internal) { Input::Containers } else { Input::State }
     }
 
     fn sort(&self) -> Sort {
@@ -152,6 +164,11 @@ impl CheckVerb for Pods {
             let mut pods = Vec::new();
             for workload in &workloads {
                 pods.extend(self.traits().read_pods(workload, run).await);
+            }
+            if self.are == Some(PodState::Persistent) {
+                for pod in &mut pods {
+                    pod.is_persistent = stored_data::is_persistent(pod, run).await;
+                }
             }
             CheckResult::of_outcome(Ok(self.problem(&workloads, pods, run)))
         })
