@@ -1,7 +1,7 @@
 //! `ingressController: {}`: creates the objects of the ingress controller. Counterpart: the manifest of ingress-nginx.
 
 use labkit_client::{Client, Error};
-use labkit_network::ingress::{CLASS, CONTROLLER, NAME, NAMESPACE};
+use labkit_network::ingress::{ANY_CLASS_ANNOTATION, CLASS, CONTROLLER, NAME, NAMESPACE};
 use serde_json::{Value, json};
 
 use crate::add_on;
@@ -21,6 +21,10 @@ pub(crate) fn manifests(spec: &ClusterSpec, service_type: &str) -> Vec<Value> {
     let own = json!({"name": NAME, "namespace": NAMESPACE, "labels": labels});
     let read = ["list", "watch"];
     let mut ports = vec![json!({"name": "http", "containerPort": 80, "hostPort": 80})];
+    let mut class_annotations = json!({"ingressclass.kubernetes.io/is-default-class": "true"});
+    if spec.ingress_controller.as_ref().is_some_and(|controller| controller.any_class) {
+        class_annotations[ANY_CLASS_ANNOTATION] = "true".into();
+    }
     // Without a load balancer, the address of an Ingress is that of the node.
     if !spec.has_load_balancers() {
         ports.push(json!({"name": "https", "containerPort": 443, "hostPort": 443}));
@@ -51,7 +55,7 @@ pub(crate) fn manifests(spec: &ClusterSpec, service_type: &str) -> Vec<Value> {
         }),
         json!({
             "apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "spec": {"controller": CONTROLLER},
-            "metadata": {"name": CLASS, "annotations": {"ingressclass.kubernetes.io/is-default-class": "true"}},
+            "metadata": {"name": CLASS, "annotations": class_annotations},
         }),
         json!({
             "apiVersion": "v1", "kind": "Service", "metadata": own,

@@ -244,7 +244,11 @@ pub struct CloudSpec {}
 /// `ingressController: {}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct IngressControllerSpec {}
+pub struct IngressControllerSpec {
+    /// Whether it serves every Ingress, whatever its class. Use it for homework that students write for clusters of their own.
+    #[serde(rename = "anyClass", default, skip_serializing_if = "std::ops::Not::not")]
+    pub any_class: bool,
+}
 
 /// `gatewayController: {}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -26,6 +26,8 @@ pub const CLASS: &str = "nginx";
 /// The namespace and the name of its Deployment and its Service.
 pub const NAMESPACE: &str = "ingress-nginx";
 pub const NAME: &str = "ingress-nginx-controller";
+/// On an IngressClass: the controller also serves the Ingresses of all other classes. ingress-nginx cannot do that.
+pub const ANY_CLASS_ANNOTATION: &str = "labkit.dev/any-class";
 const CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
 const RETRY: Duration = Duration::from_secs(5);
 
@@ -124,7 +126,10 @@ impl Controller {
 
     /// Returns the Ingresses of its class and the others, oldest first.
     fn own_and_others(&self) -> (Vec<Arc<Object>>, Vec<Arc<Object>>) {
-        self.watched.list(INGRESS).into_iter().partition(|ingress| self.is_own(ingress))
+        let classes = self.watched.list(INGRESS_CLASS);
+        let serves_all =
+            classes.iter().any(|class| class.metadata.annotations.contains_key(ANY_CLASS_ANNOTATION));
+        self.watched.list(INGRESS).into_iter().partition(|ingress| serves_all || self.is_own(ingress))
     }
 
     fn is_own(&self, ingress: &Object) -> bool {

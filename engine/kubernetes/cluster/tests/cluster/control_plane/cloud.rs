@@ -104,7 +104,7 @@ fn load_balancers_and_routes_need_the_cloud() {
 
 #[test]
 fn an_ingress_leads_to_the_pods_of_its_services() {
-    run(Some(IngressControllerSpec {}), |cluster| async move {
+    run(Some(IngressControllerSpec::default()), |cluster| async move {
         let apply = async |name: &str, metadata: &str, class: &str, service: &str, port: u16| {
             let backend = format!("{{service: {{name: {service}, port: {{number: {port}}}}}}}");
             let rule = format!(

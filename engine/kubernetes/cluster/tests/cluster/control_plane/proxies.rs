@@ -282,25 +282,28 @@ fn a_gateway_presents_the_certificate_for_the_name() {
 
 #[test]
 fn an_ingress_has_tls_and_rewrites() {
-    run(ClusterSpec { ingress_controller: Some(IngressControllerSpec {}), ..spec() }, |shell| async move {
-        let annotation = "nginx.ingress.kubernetes.io";
-        let rule = "--rule='shop.test/api(/|$)(.*)=blue:8080,tls=shop'";
-        shell
-            .change(&format!(
-                "kubectl create ingress shop {rule} --annotation='{annotation}/rewrite-target=/$2'"
-            ))
-            .await;
-        let address = shell.prints("kubectl get ingress shop -o jsonpath='{..ip}'").await;
-        let plain = format!("-H 'Host: shop.test' {address}");
-        let secure = format!("--resolve shop.test:443:{address} https://shop.test");
-        assert_eq!(shell.curl(&format!("{plain}/api/a")).await, "308 https://shop.test/api/a");
-        assert!(shell.prints(&format!("curl -skv {secure}")).await.contains("Fake Certificate"));
-        shell.certificate("shop", "*.test").await;
-        assert_eq!(shell.curl(&format!("--cacert shop.crt {secure}/api/a")).await, "blue /a");
-        assert_eq!(shell.curl(&format!("-k {secure}/apis")).await, "404");
-        shell.change(&format!("kubectl annotate ingress shop {annotation}/ssl-redirect=false")).await;
-        assert_eq!(shell.curl(&format!("{plain}/api")).await, "blue /");
-    });
+    run(
+        ClusterSpec { ingress_controller: Some(IngressControllerSpec::default()), ..spec() },
+        |shell| async move {
+            let annotation = "nginx.ingress.kubernetes.io";
+            let rule = "--rule='shop.test/api(/|$)(.*)=blue:8080,tls=shop'";
+            shell
+                .change(&format!(
+                    "kubectl create ingress shop {rule} --annotation='{annotation}/rewrite-target=/$2'"
+                ))
+                .await;
+            let address = shell.prints("kubectl get ingress shop -o jsonpath='{..ip}'").await;
+            let plain = format!("-H 'Host: shop.test' {address}");
+            let secure = format!("--resolve shop.test:443:{address} https://shop.test");
+            assert_eq!(shell.curl(&format!("{plain}/api/a")).await, "308 https://shop.test/api/a");
+            assert!(shell.prints(&format!("curl -skv {secure}")).await.contains("Fake Certificate"));
+            shell.certificate("shop", "*.test").await;
+            assert_eq!(shell.curl(&format!("--cacert shop.crt {secure}/api/a")).await, "blue /a");
+            assert_eq!(shell.curl(&format!("-k {secure}/apis")).await, "404");
+            shell.change(&format!("kubectl annotate ingress shop {annotation}/ssl-redirect=false")).await;
+            assert_eq!(shell.curl(&format!("{plain}/api")).await, "blue /");
+        },
+    );
 }
 
 #[test]
