@@ -5,9 +5,10 @@ use labkit_notation::diagnostic::render_plain;
 use labkit_practice::{Place, handout};
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::Report;
+use labkit_sim::Pace;
 use labkit_text::Language;
 
-use crate::{graded, task};
+use crate::{graded, in_session, task};
 
 const HEAD: &str = "apiVersion: labkit.dev/v1\nkind: Lab\nmetadata: {name: made}\ntitle: Made\nminutes: 1\n";
 const WORKER: &str = "cluster: {preset: basic, nodes: {count: 1}}";
@@ -63,6 +64,50 @@ fn a_file_is_judged_by_its_lines_and_its_text() {
     let report = check(WORKER, &[("setup.sh", setup)], &cases);
     let command = report.tasks[0].checks[7].finding.command.as_deref();
     assert_eq!(command, Some("labkit node worker1 -- cat /root/list"));
+}
+
+#[test]
+fn a_file_without_a_place_is_one_of_the_submission() {
+    let checks = [
+        "file: {path: README.md, text: {contains: kubectl apply}}",
+        "any: [{file: {path: run.sh}}, {file: {path: scripts/run.sh, lines: 1}}]",
+        "file: {path: .env, absent: true}",
+        "file: {path: scripts}",
+    ];
+    let solution = [
+        ("solution/map.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}"),
+        ("solution/README.md", "Run kubectl apply.\r\n"),
+        ("solution/scripts/run.sh", "echo ${HOME}\n"),
+    ];
+    let lab = load(WORKER, &checks, &solution).unwrap();
+    let report = graded(&lab, &lab.solution, 1);
+    assert_eq!(report.failed(), ["one/c3"]);
+    assert_eq!(
+        report.tasks[0].checks[3].summary().en,
+        "scripts in the submission: a directory (wanted a file)"
+    );
+
+    // A live lab has no submitted files, so it cannot tell that one is absent either.
+    let live = in_session(&lab, Pace::Virtual, 1, async |session| session.check().await);
+    assert_eq!(live.points, 0);
+    assert!(live.tasks[0].checks[2].summary().en.contains("labkit run LAB --submission"));
+}
+
+#[test]
+fn a_check_that_could_never_see_its_submitted_file_is_refused() {
+    let fields = format!("{WORKER}\nvariants: {{word: {{choice: [tea]}}}}");
+    for (check, expected) in [
+        ("file: {path: /root/a}", "an absolute path needs `in`"),
+        ("file: {in: node/worker1, path: a}", "must be absolute"),
+        ("file: {path: ../a}", "from the top of the submission"),
+        ("file: {path: .git/HEAD}", "does not read `.git`"),
+        ("file: {path: '${word}.md'}", "cannot have a template"),
+        ("file: {path: a.crt, certificate: {signedBy: /ca.crt}}", "`signedBy` needs `in`"),
+        ("when: [{wait: 1s}], all: [{file: {path: a}}]", "cannot read the submission"),
+    ] {
+        let problems = load(&fields, &[check], &[]).expect_err(check);
+        assert!(problems.contains(expected), "{problems}");
+    }
 }
 
 #[test]

@@ -16,6 +16,7 @@ mod findings;
 mod free_names;
 mod goals;
 mod going_back;
+mod hidden_checks;
 mod identities;
 mod keys;
 mod kubectl;

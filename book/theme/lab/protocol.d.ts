@@ -405,6 +405,8 @@ export type TaskView = {
   begun: boolean;
   state: TaskState;
   checks: Array<CheckView>;
+  /** Says how many hidden checks the task has. Such a task stays open until the student leaves it. */
+  withheldNotice?: Text | null;
   /** Set once all checks pass. */
   explanation?: Text | null;
 };
@@ -719,7 +721,7 @@ export type ExportedSubmission = {
   isSolved: boolean;
   /** Says that the submission has earlier work instead of the current state, or why it does not. */
   earlierWork?: Text | null;
-  /** Why grading may give fewer points. */
+  /** Why grading may give other points. */
   pointsCaveat?: Text | null;
   /** Checks that get fewer points in grading than in the running lab. */
   lost: Array<LostPoints>;

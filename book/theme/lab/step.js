@@ -9,6 +9,7 @@
  * @property {number} index
  * @property {boolean} isDone An exam never says so.
  * @property {boolean} hasStepsLeft Whether the checks have passed, and the task's text has further steps.
+ * @property {boolean} passesVisibleChecks Whether only hidden checks may still fail. The reader ends such a task.
  * @property {boolean} isLast
  * @property {Question[]} questions The questions of this task.
  */
@@ -30,6 +31,7 @@ export function stepOf(results) {
   const isLast = index === tasks.length - 1;
   const isDone = task.state === "done";
   const hasStepsLeft = task.state === "stepsLeft";
+  const passesVisibleChecks = Boolean(task.withheldNotice) && task.checks.every(passes);
   const asked = results.questions.filter(({ isOver }) => !isOver);
   // Several checks can evaluate the same answer. It is right only if all of them pass.
   const questions = [...new Set(asked.map(({ id }) => id))].map((id) => {
@@ -40,7 +42,7 @@ export function stepOf(results) {
       isWrong: parts.some(({ isWrong }) => isWrong),
     };
   });
-  return { results, task, index, isDone, hasStepsLeft, isLast, questions };
+  return { results, task, index, isDone, hasStepsLeft, passesVisibleChecks, isLast, questions };
 }
 
 /** Returns the points that the reader would give up by leaving a task. @param {TaskView} task */

@@ -15,10 +15,12 @@ import { openPoints } from "./step.js";
  */
 
 /** @param {Step} step @param {TaskActions} actions */
-export function mainAction({ results, isDone, hasStepsLeft, isLast, index }, { showHint, openNext }) {
+export function mainAction(step, { showHint, openNext, skip }) {
+  const { results, isDone, hasStepsLeft, passesVisibleChecks, isLast, index } = step;
   if (results.exam || hasStepsLeft) return "";
   if (isDone && isLast) return linkToNextLab(results.lab);
   if (isDone) return button(t("Open task {number}", { number: index + 2 }), openNext, "primary lab-onward", "onward");
+  if (passesVisibleChecks) return button(t("Go on to the next task"), skip, "primary lab-onward", "onward");
   return button(t("Hint"), showHint, "", "hint");
 }
 
@@ -42,7 +44,8 @@ export function retryButton(task, index, { retry }) {
 }
 
 /** @param {Step} step */
-export function doneTitle({ results, index }) {
+export function doneTitle({ results, index, passesVisibleChecks }) {
+  if (passesVisibleChecks) return t("The visible checks pass. Make sure that your work meets the whole task.");
   return results.currentTask === null ? t("All tasks are done.") : t("Task {number} is done.", { number: index + 1 });
 }
 
@@ -59,11 +62,11 @@ function linkToNextLab(lab) {
 }
 
 /** Returns whether the reader wants to leave an unfinished task. Asks unless that costs nothing. @param {Step} step */
-export async function mayLeave({ results: { exam }, task, index }) {
+export async function mayLeave({ results: { exam }, task, index, passesVisibleChecks }) {
   if (exam?.anyOrder) return true;
   const stay = t("Stay in this task");
-  if (exam) {
-    const wayBack = exam.allowsUndo ? t("Undo brings you back to this task.") : t("This exam has no undo.");
+  if (exam || passesVisibleChecks) {
+    const wayBack = !exam || exam.allowsUndo ? t("Undo brings you back to this task.") : t("This exam has no undo.");
     const text = `${t("The current task ends, and is graded as it is now.")} ${wayBack}`;
     return askToChoose(t("Go on to the next task"), [text], [{ value: true, label: t("End this task") }], stay);
   }

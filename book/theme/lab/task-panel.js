@@ -42,6 +42,7 @@ export class TaskPanel {
       step.hasStepsLeft ? "" : missingSteps(step),
       ...bugs.map((bug) => element("p", { class: "notice failed" }, t("Bug in labkit: {bug}", { bug }))),
       exam ? element("p", { class: "muted" }, examRule(exam)) : checkList(step.task.checks, this.#actions),
+      step.task.withheldNotice ? element("p", { class: "muted" }, localized(step.task.withheldNotice)) : "",
       step.hasStepsLeft ? missingSteps(step) : "",
       setback ? this.#setback(setback) : "",
     );
@@ -79,6 +80,12 @@ export class TaskPanel {
       return step.isLast ? [] : [button(label, openNext, "small quiet")];
     }
     if (step.results.exam) return step.isLast ? [] : [button(t("Go on to the next task"), skip)];
+    if (step.passesVisibleChecks) {
+      return [
+        element("p", { class: "lab-done" }, verdictMark("passed"), doneTitle(step)),
+        mainAction(step, this.#actions),
+      ];
+    }
     const leave = step.isLast ? this.#giveUpButton : button(t("Skip this task…"), skip, "small quiet");
     return [mainAction(step, this.#actions), leave];
   }

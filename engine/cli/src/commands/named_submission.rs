@@ -12,6 +12,7 @@ use labkit_screen::{Failure, Screen};
 use labkit_submissions::SubmissionFiles;
 use labkit_submissions::commands::FoundCommand;
 use labkit_submissions::kept::Kept;
+use labkit_submissions::submitted_files::FoundFiles;
 use labkit_submissions::upload::{Assembled, Form, FoundWork, manifests_count, read_upload};
 use labkit_text::{Text, text};
 
@@ -35,10 +36,13 @@ pub fn read_submission(
         let message = text!("there is no folder {shown}");
         return Err(Failure::usage(message).next(submission_help()));
     };
-    let first = read_first_form(screen, path, &canonical, replayer)?;
+    let submitted = FoundFiles::at(&canonical, &[], &lab.lab);
+    let first =
+        read_first_form(screen, path, &canonical, replayer)?.map(|named| named.with_files(&submitted));
     let beside = read_upload(&canonical, &[], lab, Form::ManifestsBesideSubmission);
     // One of the lab's own submissions applies the manifests beside it as its author intends.
-    let (FoundWork::Assembled(manifests), None) = (beside, lab_around(&canonical)) else { return first };
+    let (FoundWork::Assembled(mut manifests), None) = (beside, lab_around(&canonical)) else { return first };
+    manifests.submission.files.clone_from(&submitted.files);
     let replay = |submission: &Submission| {
         let options =
             GradeOptions { seed: seed_of(submission), skips_timeline: true, ..GradeOptions::default() };
@@ -56,7 +60,7 @@ pub fn read_submission(
     if first_points == lab.lab.points_max() || replay(&manifests.submission)?.points <= first_points {
         return first;
     }
-    let mut named = NamedSubmission::of_assembled(screen, *manifests);
+    let mut named = NamedSubmission::of_assembled(screen, *manifests).with_files(&submitted);
     named.warnings.push(manifests_count());
     Ok(named)
 }
@@ -64,6 +68,12 @@ pub fn read_submission(
 impl NamedSubmission {
     fn new(submission: Submission, kept: Kept) -> NamedSubmission {
         NamedSubmission { submission, warnings: kept.guesses.into_iter().map(|guess| guess.notice).collect() }
+    }
+
+    fn with_files(mut self, submitted: &FoundFiles) -> NamedSubmission {
+        self.submission.files.clone_from(&submitted.files);
+        self.warnings.extend(submitted.guesses.iter().map(|guess| guess.notice.clone()));
+        self
     }
 
     fn of_assembled(screen: &Screen, found: Assembled) -> NamedSubmission {
@@ -140,7 +150,9 @@ fn read_first_form(
 /// Whether the submission at `path` is one of the lab's own, whose templates are filled in.
 pub fn is_authors(path: &Path, submission: &Submission, lab: &LabFolder) -> bool {
     let is_in_a_lab = path.canonicalize().is_ok_and(|whole| lab_around(&whole).is_some());
-    is_in_a_lab && lab.right.values().chain(lab.wrong.values()).any(|known| known == submission)
+    let has_same_work =
+        |known: &Submission| *known == Submission { files: known.files.clone(), ..submission.clone() };
+    is_in_a_lab && lab.right.values().chain(lab.wrong.values()).any(has_same_work)
 }
 
 /// Returns `LAB` for the canonical path of `LAB/right/NAME`, `LAB/wrong/NAME` or a file in them. A student who imitates

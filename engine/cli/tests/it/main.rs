@@ -33,6 +33,7 @@ mod grade_history;
 mod grade_on_clusters;
 mod grade_pending;
 mod grade_shards;
+mod hidden_checks;
 mod home;
 mod homework;
 // Other systems do not limit memory, and their file systems refuse some of the names.
@@ -80,6 +81,7 @@ mod shared_account;
 mod shell;
 mod student_id;
 mod submission_forms;
+mod submitted_files;
 mod undo;
 mod up;
 mod usage;

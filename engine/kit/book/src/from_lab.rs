@@ -1,5 +1,6 @@
 //! Converts the lab engine's types to the types of the templates, with all texts in one language.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_checks::Task;
@@ -155,7 +156,12 @@ impl PageBuilder<'_> {
     fn lab(&mut self, entry: &LabEntry, number: &str, lab: &LabFolder) -> LabPage {
         let course = &self.input.audience.course().course;
         let path = &entry.lab;
-        let mut page = lab_page(path, number, lab, self.input.runs.of_lab(lab.name()), self.language);
+        // Both books show the same run, which has all checks.
+        let mut run = self.input.runs.of_lab(lab.name()).map(Cow::Borrowed);
+        if lab.lab.withheld_checks().is_some() {
+            run = run.map(|run| Cow::Owned(run.without_withheld_checks()));
+        }
+        let mut page = lab_page(path, number, lab, run.as_deref(), self.language);
         page.is_run_pending = self.input.runs.pending.contains(&page.id);
         let availability = self.input.audience.availability(entry);
         page.is_exam = availability == Some(Availability::Exam);
@@ -309,6 +315,7 @@ fn task_page(number: usize, task: &Task, language: Language) -> TaskPage {
         .iter()
         .map(|check| CheckPage {
             id: check.id.clone(),
+            withheld: check.withheld,
             title: check.title.in_language(language),
             points: check.points.into(),
         })
@@ -317,7 +324,12 @@ fn task_page(number: usize, task: &Task, language: Language) -> TaskPage {
     if checks.is_empty()
         && let Some(rule) = &task.rule
     {
-        checks.push(CheckPage { id: String::new(), title: rule.in_language(language), points: 0 });
+        checks.push(CheckPage {
+            id: String::new(),
+            withheld: false,
+            title: rule.in_language(language),
+            points: 0,
+        });
     }
     let hints = (1..).zip(&task.hints).map(|(number, hint)| HintPage {
         number,
@@ -329,6 +341,7 @@ fn task_page(number: usize, task: &Task, language: Language) -> TaskPage {
         title: task.title.as_ref().map(|title| title.in_language(language)),
         points_max: checks.iter().map(|check| check.points).sum(),
         checks,
+        withheld_notice: task.withheld_checks.map(|withheld| withheld.notice().in_language(language)),
         hints: hints.collect(),
     }
 }

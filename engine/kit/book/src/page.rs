@@ -120,6 +120,8 @@ pub struct TaskPage {
     pub title: Option<String>,
     pub points_max: u64,
     pub checks: Vec<CheckPage>,
+    /// Says how many hidden checks the task has.
+    pub withheld_notice: Option<String>,
     pub hints: Vec<HintPage>,
 }
 
@@ -134,6 +136,8 @@ pub struct HintPage {
 #[serde(rename_all = "camelCase")]
 pub struct CheckPage {
     pub id: String,
+    /// Only the lecturer's book has such checks.
+    pub withheld: bool,
     pub title: String,
     pub points: u64,
 }

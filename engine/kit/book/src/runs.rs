@@ -48,6 +48,19 @@ impl ReferenceRun {
             comparisons,
         }
     }
+
+    pub(crate) fn without_withheld_checks(&self) -> ReferenceRun {
+        let compared = self.report.checks().zip(&self.comparisons);
+        let visible = compared.filter(|((_, check), _)| !check.withheld);
+        let comparisons = visible.map(|(_, comparison)| comparison.clone()).collect();
+        let mut report = self.report.clone();
+        for task in &mut report.tasks {
+            task.checks.retain(|check| !check.withheld);
+        }
+        report.points = report.checks().map(|(_, check)| check.points).sum();
+        report.points_max = report.checks().map(|(_, check)| check.points_max).sum();
+        ReferenceRun { report, excerpt: self.excerpt.clone(), comparisons }
+    }
 }
 
 impl Comparison {

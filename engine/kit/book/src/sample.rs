@@ -95,7 +95,8 @@ fn course(language: Language) -> CoursePage {
 fn lab(language: Language) -> LabPage {
     let say = |en: &str, ko: &str| if language == Language::Ko { ko } else { en }.to_owned();
     let prose = "# Repeated\n\n{{objectives}}\n\n## Survive\n\n{{task survive}}\n\nDo it.\n\n{{hints survive}}\n\n## Run\n\n{{results}}\n\n{{diagram}}\n\n{{timeline}}\n";
-    let check = |id: &str, title: String, points| CheckPage { id: id.to_owned(), title, points };
+    let check =
+        |id: &str, title: String, points| CheckPage { id: id.to_owned(), withheld: false, title, points };
     let lost = say("No acknowledged write is lost", "확인된 쓰기는 남는다");
     let leader = say("The new leader is named", "새 리더의 이름");
     LabPage {
@@ -124,6 +125,7 @@ fn lab(language: Language) -> LabPage {
             title: None,
             points_max: 10,
             checks: vec![check("no-write-lost", lost.clone(), 6), check("new-leader", leader.clone(), 4)],
+            withheld_notice: None,
             hints: vec![HintPage { number: 1, text: say("Look at the *term*.", "*TERM*을 보세요.") }],
         }],
         run: Some(run_page(&run(&lost, &leader), language)),

@@ -57,6 +57,10 @@ verbs! {
         #[serde(default)]
         #[schemars(range(min = 0, max = 1000))]
         pub points: u32,
+        /// Makes this a hidden check. It counts in grading, but students learn only the number of such checks and their
+        /// points until the grades are released.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub withheld: bool,
         /// Checks that must pass first. If one of them fails, this check is skipped. A check of an earlier task is
         /// written as TASK/CHECK.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -142,7 +146,7 @@ verbs! {
         "matches" matches: outcomes::Matches,
         /// Objects no longer exist.
         "gone" gone: outcomes::Gone,
-        /// A file on a node or in a container exists, and has certain lines, a text, a certificate or manifests.
+        /// A file on a node, in a container or in the submission exists, and has certain lines, a text, a certificate or manifests.
         "file" file: outcomes::FileCheck,
         /// A Helm release is installed with a chart, a version and values.
         "release" release: outcomes::ReleaseCheck,
@@ -314,6 +318,12 @@ impl Check {
         inner.secrets = self.secrets.clone();
         inner.hide = inner.hide.max(self.hide);
         inner.hides_cause = self.hides_cause;
+    }
+
+    /// The `file` checks about the submission itself: this check, or its parts.
+    pub fn of_submitted_files(&self) -> Vec<&outcomes::FileCheck> {
+        let own = self.file.iter().filter(|file| file.place.is_none());
+        own.chain(self.parts().iter().flat_map(Check::of_submitted_files)).collect()
     }
 
     /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.

@@ -161,6 +161,7 @@ impl Check {
             title: self.title.clone(),
             some: std::mem::take(&mut self.some),
             points: std::mem::take(&mut self.points),
+            withheld: std::mem::take(&mut self.withheld),
             after: std::mem::take(&mut self.after),
             waived_for: std::mem::take(&mut self.waived_for),
             hint: self.hint.take(),

@@ -71,6 +71,6 @@ pub use verbs::answer::{
 };
 pub use verbs::cel::CelCheck;
 pub use verbs::ingress_routes::Route;
-pub use verbs::outcomes::{ANY, shared_paths};
+pub use verbs::outcomes::{ANY, FileCheck, shared_paths};
 pub use verdicts::{judge_after_windows, judge_now, judge_once, unevaluated_check, verdicts};
 pub use work_ahead::WorkAhead;

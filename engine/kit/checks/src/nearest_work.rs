@@ -48,8 +48,12 @@ impl Check {
         {
             return vec![subject_of_step(step)];
         }
-        // An answer or a source is itself the work that has failed.
-        if self.answer.is_some() || self.trial.as_ref().is_some_and(|trial| trial.program.is_some()) {
+        // An answer, a source or a submitted file is itself the work that has failed.
+        let is_of_files = !self.of_submitted_files().is_empty() && self.selectors().is_empty();
+        if self.answer.is_some()
+            || is_of_files
+            || self.trial.as_ref().is_some_and(|trial| trial.program.is_some())
+        {
             return Vec::new();
         }
         let distance = if self.hide.is_some() { Distance::Far } else { self.distance(finding) };

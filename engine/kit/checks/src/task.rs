@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_notation::duration::LabDuration;
+use labkit_reports::withheld_checks::WithheldChecks;
 use labkit_run::state::Run;
 use labkit_steps::Step;
 use labkit_steps::faults::FaultSpec;
@@ -74,6 +75,9 @@ pub struct Task {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(min = 1))]
     pub checks: Vec<Check>,
+    /// In the students' copy, this stands for the task's hidden checks. `labkit pack` writes this field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub withheld_checks: Option<WithheldChecks>,
     /// Conditions for the steps that the text has after the last check has passed. They are written like `needs`. Until
     /// they hold, labkit names the open step instead of calling the task done.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -87,6 +91,12 @@ impl Task {
     /// Whether the task has no setup, no faults and no rules, so that it makes no difference when a student opens it.
     pub fn begins_quietly(&self) -> bool {
         self.setup.is_empty() && self.faults.is_empty() && !self.checks.iter().any(Check::is_rule)
+    }
+
+    /// Whether a live lab leaves it to the student to end the task. It cannot tell when hidden checks pass, and later work
+    /// would not count for them.
+    pub fn stays_open(&self) -> bool {
+        self.withheld_checks.is_some()
     }
 
     /// Whether some faults of the current task are still to be injected, or its minimum time has not passed.
@@ -139,7 +149,8 @@ impl Task {
         questions
     }
 
-    /// Appends the task's rule and the limits of its questions to its instructions. `wrong` counts a question's wrong answers.
+    /// Appends the task's rule, the limits of its questions and the number of its hidden checks to its instructions. `wrong`
+    /// counts a question's wrong answers.
     pub fn with_limits(&self, instructions: Text, wrong: impl Fn(&str) -> u32) -> Text {
         let mut limits = Vec::new();
         if let Some(rule) = &self.rule {
@@ -149,6 +160,7 @@ impl Task {
             let limit = self.answer_limit(id).map(|limit| limit.describe(wrong(id))).unwrap_or_default();
             limits.push(text!("Question `{id}`: {limit}"));
         }
+        limits.extend(self.withheld_checks.map(WithheldChecks::notice));
         if limits.is_empty() {
             return instructions;
         }

@@ -7,8 +7,8 @@ use serde_json::{Map, Value};
 use crate::check::Check;
 
 /// The fields of a check that say nothing about its goal.
-const NOT_OF_GOAL: [&str; 10] =
-    ["id", "title", "points", "after", "waivedFor", "partial", "live", "says", "hint", "hide"];
+const NOT_OF_GOAL: [&str; 11] =
+    ["id", "title", "points", "withheld", "after", "waivedFor", "partial", "live", "says", "hint", "hide"];
 
 const TITLE_MAX: usize = 72;
 

@@ -268,6 +268,7 @@ fn failed_check(check: &Check) -> CheckReport {
         points: 0,
         points_max: check.points,
         instructor_points: check.answer.as_ref().and_then(|answer| answer.instructor_points),
+        withheld: check.withheld,
         verdict: Verdict::Failed,
         finding: Finding::default(),
         observed: Text::default(),

@@ -74,7 +74,11 @@ pub async fn confirm_skip(
     screen.print_lines(check::tasks(screen, checked, check::Detail::Minimal));
     let number = index + 1;
     let (points, max) = checked.tasks[index].points();
-    let question = text!("Task {number} is not finished, and has {points} of {max} points. Leave it anyway?");
+    let question = if checked.tasks[index].passes_visible_checks() {
+        text!("The hidden checks will grade task {number} as it is now. Leave it?")
+    } else {
+        text!("Task {number} is not finished, and has {points} of {max} points. Leave it anyway?")
+    };
     let is_confirmed = host.confirm(&question).await?;
     if !is_confirmed {
         screen.print_prose(text!("You are working on task {current}.", current = number));

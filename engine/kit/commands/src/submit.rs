@@ -113,7 +113,11 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     if screen.is_workstation {
         return;
     }
-    screen.print_prose(text!("To grade it as your instructor will:"));
+    screen.print_prose(if submitted.points_caveat.is_some() {
+        text!("To test it:")
+    } else {
+        text!("To grade it as your instructor will:")
+    });
     let folder = shell_quoted(out.unwrap_or(name));
     let mut command = format!("labkit run {name} --submission {folder}");
     if let Some(student) = &submitted.student {

@@ -384,6 +384,7 @@ mod tests {
         };
         let task = |id: &str, begun| TaskView {
             explanation: None,
+            withheld_notice: None,
             id: id.to_owned(),
             title: Some(text("A task")),
             text: text("Do this, then do that."),

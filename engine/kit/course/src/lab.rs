@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use labkit_checks::{AnswerForm, Check, Task};
 use labkit_cluster::ClusterSpec;
 use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_reports::withheld_checks::WithheldChecks;
 use labkit_steps::Step;
 use labkit_steps::faults::FaultSpec;
 use labkit_text::{Text, text};
@@ -277,6 +278,16 @@ impl Lab {
     /// Total points for written answers. They are not a part of [`Lab::points_max`].
     pub fn instructor_points(&self) -> u32 {
         self.checks().map(Check::instructor_points).sum()
+    }
+
+    /// In the students' copy, the hidden checks that it lacks.
+    pub fn withheld_checks(&self) -> Option<WithheldChecks> {
+        self.tasks.iter().filter_map(|task| task.withheld_checks).sum()
+    }
+
+    /// In the instructor's lab, the part of [`Lab::points_max`] that hidden checks award.
+    pub fn points_withheld(&self) -> u32 {
+        self.checks().filter(|check| check.withheld).map(|check| check.points).sum()
     }
 
     /// Total points of all checks.

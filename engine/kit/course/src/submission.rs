@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_notation::duration::{LabDuration, SkippedTime};
+use labkit_notation::submitted_files::SubmittedFiles;
 use labkit_notation::template::{Pass, substitute};
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::Tries;
@@ -60,6 +61,10 @@ pub struct Submission {
     /// Mutants and probes of `labkit lint` whose result is intended. Used only in `solution/`; ignored in a student's submission.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub equivalent: Vec<Equivalent>,
+    /// The files beside the work that `file` checks read. No `submission.yaml` can set them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(skip)]
+    pub files: SubmittedFiles,
 }
 
 /// `Submission`, the kind of this file.
@@ -258,6 +263,7 @@ impl Submission {
             played: None,
             expect: None,
             equivalent: Vec::new(),
+            files: SubmittedFiles::new(),
         }
     }
 

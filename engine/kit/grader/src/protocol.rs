@@ -7,6 +7,7 @@ use std::ffi::OsString;
 use labkit_course::Submission;
 use labkit_lint::example::{Example, ExampleKind};
 use labkit_live::protocol::ErrorReply;
+use labkit_notation::submitted_files::SubmittedFiles;
 use labkit_replay::GradeOptions;
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
@@ -72,6 +73,8 @@ pub enum Target {
 pub enum Origin {
     /// The student has submitted the files.
     Upload,
+    /// An earlier run of the grader has copied the files that it has read of an upload.
+    CopyOfUpload,
     /// A class server has saved the work in these folders.
     Class(Vec<OsString>),
     /// An earlier run of the grader has copied the work from a class server.
@@ -121,8 +124,8 @@ pub struct SingleRequest {
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Source {
     Sent(Box<Submission>),
-    /// The worker reads the plain manifests at this path.
-    Manifests(OsString),
+    /// The worker reads the plain manifests at this path. The files are those for `file` checks.
+    Manifests(OsString, SubmittedFiles),
 }
 
 /// What a [`SingleRequest`] asks for.

@@ -255,10 +255,9 @@ impl<'a> CourseCopy<'a> {
         let inside = path[folder.len()..].trim_start_matches('/');
         let is_private = match lab.handout {
             Handout::WithSolution => is_private_anywhere(inside.strip_prefix("solution/").unwrap_or(inside)),
-            Handout::Exam { .. } => is_private_anywhere(inside) || lab.named.is_only_for_checks(inside),
-            Handout::Practice | Handout::WithAnswers => is_private_anywhere(inside),
+            Handout::Practice | Handout::Exam { .. } | Handout::WithAnswers => is_private_anywhere(inside),
         };
-        (!is_private).then(|| lab.handout.reader())
+        (!is_private && !lab.named.is_withheld(inside, lab.handout)).then(|| lab.handout.reader())
     }
 
     /// Returns the folder of the lab that a file belongs to, also if no course lists that lab.
@@ -310,8 +309,7 @@ fn is_private_anywhere(path: &str) -> bool {
 
 /// Fails if a lab's copy would contain a file of its solutions.
 fn refuse_solutions(folder: &str, named: &NamedFiles, handout: Handout) -> Result<(), HandoutError> {
-    let has_checks = !matches!(handout, Handout::Exam { .. });
-    let mut needed = named.all().filter(|name| has_checks || !named.is_only_for_checks(name));
+    let mut needed = named.all().filter(|name| !named.is_withheld(name, handout));
     let Some(file) = needed.find(|name| is_of_solutions(name)) else { return Ok(()) };
     let problem = Diagnostic::of_file(&join(folder, "lab.yaml"), text!("the lab needs `{file}`"));
     Err(HandoutError::Incomplete(vec![problem]))

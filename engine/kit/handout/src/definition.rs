@@ -19,9 +19,9 @@ use crate::exam::require_checks;
 pub enum Handout {
     /// The definition and its files unchanged, without the solutions. It is not for students, unless it is a copy of theirs.
     WithAnswers,
-    /// The checks, with obfuscated answers.
+    /// The checks that are not hidden, with obfuscated answers.
     Practice,
-    /// The checks and the solution.
+    /// The checks that are not hidden, and the solution.
     WithSolution,
     /// No checks and no hints. The default duration is that of the lab.
     Exam { minutes: Option<u32> },
@@ -59,6 +59,7 @@ impl Definition {
         lab: &LabFolder,
         answers: Answers,
     ) -> Result<Definition, HandoutError> {
+        let lab = &*lab.without_withheld_checks();
         let mut definition = lab.definition().clone();
         remove_comments(&mut definition, folder)?;
         embed_folders(source, folder, &mut definition);
@@ -87,6 +88,7 @@ impl Definition {
 
 /// Returns the lab as students load it from a handout for practice.
 pub fn practice_lab(lab: &LabFolder) -> Option<Lab> {
+    let lab = &*lab.without_withheld_checks();
     lab.edited_lab(|definition| {
         // A lab whose comments cannot be removed has no handout, so the result is not compared with any.
         let _ = remove_comments(definition, "");

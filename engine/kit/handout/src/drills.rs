@@ -1,7 +1,7 @@
 //! The students' copy of the drills and of the questions of the practice exam.
 
 use labkit_course::drills::{self, Catalogue, Cause, Drills};
-use labkit_course::{Examples, Files, join, load_lab_with};
+use labkit_course::{Examples, Files, Lab, join, load_lab_with};
 use labkit_notation::document::to_yaml;
 use serde_json::json;
 
@@ -32,6 +32,7 @@ fn add_catalogue(copy: &mut CourseCopy<'_>, catalogue: &Catalogue) -> Result<(),
     let folder = drills::folder_of(&catalogue.application);
     copy.open_folder(&folder);
     let mut lab = catalogue.lab.clone();
+    Lab::withhold_checks(&mut lab);
     remove_comments(&mut lab, &folder)?;
     copy.add_text(&join(&folder, "lab.yaml"), to_yaml(&lab));
     for (language, readme) in &catalogue.readme {

@@ -27,6 +27,10 @@ pub enum HandoutError {
     NoChecks {
         lab: String,
     },
+    /// The lab is the students' copy of one with hidden checks.
+    WithheldChecks {
+        lab: String,
+    },
     /// A copy for practice would have the checks of this exam.
     ExamForPractice {
         lab: String,
@@ -51,6 +55,12 @@ impl From<HandoutError> for Failure {
                 let message = text!("this copy of {name} is an exam handout, which has no checks");
                 Failure::usage(message).next(text!(
                     "to take the exam, run labkit shell {name}; to grade it, pass the original course with --course"
+                ))
+            }
+            HandoutError::WithheldChecks { lab: name } => {
+                let message = text!("this copy of {name} was packed for students, so it lacks the hidden checks");
+                Failure::usage(message).next(text!(
+                    "to test your work, run labkit run {name} --submission PATH; to grade a class, pass the original course with --course"
                 ))
             }
             HandoutError::ExamForPractice { lab: name } => {

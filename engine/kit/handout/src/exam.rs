@@ -51,3 +51,11 @@ pub fn require_checks(lab: &LabFolder) -> Result<(), HandoutError> {
     }
     Err(HandoutError::NoChecks { lab: lab.name().to_owned() })
 }
+
+/// Like [`require_checks`], and also fails for a copy without the hidden checks, in which every grade would be incomplete.
+pub fn require_all_checks(lab: &LabFolder) -> Result<(), HandoutError> {
+    if lab.lab.withheld_checks().is_some() {
+        return Err(HandoutError::WithheldChecks { lab: lab.name().to_owned() });
+    }
+    require_checks(lab)
+}

@@ -7,6 +7,7 @@ use labkit_course::{Files, is_of_solutions, join, parse_lab};
 use labkit_notation::document::{Document, with_plain_spaces};
 use serde_json::Value;
 
+use crate::definition::Handout;
 use crate::error::{HandoutError, read};
 
 /// Endings of the files that editors and `patch` leave behind.
@@ -15,7 +16,9 @@ const BACKUP_ENDINGS: [&str; 6] = ["~", "#", ".bak", ".old", ".orig", ".swp"];
 /// The files and folders that `lab.yaml` names, relative to the lab's folder.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct NamedFiles {
+    /// By the checks that are not hidden.
     pub by_checks: Vec<String>,
+    pub by_withheld_checks: Vec<String>,
     /// By the setups and the programs.
     pub by_others: Vec<String>,
 }
@@ -29,14 +32,21 @@ impl NamedFiles {
         let mut lab = parse_lab(&with_plain_spaces(&text).unwrap_or(text)).unwrap_or_default();
         let mut named = NamedFiles::default();
         for task in lab.get_mut("tasks").and_then(Value::as_array_mut).into_iter().flatten() {
-            named.by_checks.extend(names_in(&task["checks"].take()));
+            for check in task["checks"].take().as_array().into_iter().flatten() {
+                let names = if check["withheld"] == true {
+                    &mut named.by_withheld_checks
+                } else {
+                    &mut named.by_checks
+                };
+                names.extend(names_in(check));
+            }
         }
         named.by_others = names_in(&lab);
         Ok(named)
     }
 
     pub fn all(&self) -> impl Iterator<Item = &String> {
-        self.by_checks.iter().chain(&self.by_others)
+        self.by_checks.iter().chain(&self.by_withheld_checks).chain(&self.by_others)
     }
 
     /// Whether a file is named, or is in a folder that is.
@@ -46,6 +56,17 @@ impl NamedFiles {
 
     pub fn is_only_for_checks(&self, file: &str) -> bool {
         self.includes(file) && !self.by_others.iter().any(|name| is_within(file, name))
+    }
+
+    /// Whether a file is only for checks that a copy does not have.
+    pub fn is_withheld(&self, file: &str, handout: Handout) -> bool {
+        match handout {
+            Handout::WithAnswers => false,
+            Handout::Exam { .. } => self.is_only_for_checks(file),
+            Handout::Practice | Handout::WithSolution => {
+                self.is_only_for_checks(file) && !self.by_checks.iter().any(|name| is_within(file, name))
+            }
+        }
     }
 }
 

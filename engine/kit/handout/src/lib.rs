@@ -12,8 +12,9 @@
 //! - `exam`: chooses the exam of a course, and warns about labs that are not suitable for one.
 //! - [`HandoutError`]: why there is no copy.
 //!
-//! Invariants: a file is copied unchanged only if the lab hands it out. Every copy loads, and its labs have the versions of
-//! the originals. Copying a course twice gives the same bytes. This crate opens no files.
+//! Invariants: a file is copied unchanged only if the lab hands it out. No copy for students has a hidden check. Every copy
+//! loads, and its labs have the versions of the originals. Copying a course twice gives the same bytes.
+//! This crate opens no files.
 
 mod answers;
 mod comments;
@@ -33,7 +34,7 @@ use labkit_test_translations as _;
 
 pub use definition::{Handout, practice_lab};
 pub use error::HandoutError;
-pub use exam::{exam_warnings, only_exam, require_checks};
+pub use exam::{exam_warnings, only_exam, require_all_checks, require_checks};
 pub use page::PageFilter;
 pub use single_lab::{copy_of_lab, course_of_lab};
 pub use student_course::{Solutions, StudentCourse};

@@ -1,6 +1,7 @@
 //! The state that a new world begins with, and whether saved work fits the lab's current files.
 
 use labkit_course::{Lab, LabFolder};
+use labkit_reports::withheld_checks::WithheldChecks;
 use labkit_screen::Failure;
 use labkit_text::text;
 use labkit_work::Journal;
@@ -55,6 +56,10 @@ pub fn grading_digest(lab: &Lab) -> u64 {
     for task in &mut graded.tasks {
         task.needs.clear();
         task.ends_with.clear();
+        // A live lab depends only on whether a task has hidden checks.
+        if let Some(withheld) = &mut task.withheld_checks {
+            *withheld = WithheldChecks::default();
+        }
     }
     let mut lab = graded.to_unconverted_json();
     if let Some(fields) = lab.as_object_mut() {

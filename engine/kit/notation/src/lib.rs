@@ -1,6 +1,6 @@
 //! The notations of lab files: YAML with source positions, CEL, templates, durations, command lines, and references to
 //! objects and users. `schema` validates a document, and a `diagnostic` reports a mistake in any of them.
-//! `written` recovers the manifest of a stored object.
+//! `written` recovers the manifest of a stored object. `submitted_files` are the files of a submission that checks read.
 
 pub mod cel;
 pub mod diagnostic;
@@ -14,6 +14,7 @@ pub mod objects;
 pub mod one_line;
 pub mod schema;
 pub mod shell_words;
+pub mod submitted_files;
 mod suspension;
 pub mod template;
 pub mod written;

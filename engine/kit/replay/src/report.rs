@@ -45,6 +45,7 @@ pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
         seed,
         submission: submission.to_owned(),
         points_max: lab.points_max(),
+        withheld_checks: lab.withheld_checks(),
         tasks: lab.tasks.iter().map(task).collect(),
         ..Report::default()
     }

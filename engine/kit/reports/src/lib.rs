@@ -1,6 +1,7 @@
 //! The results of a run: its `report` with the `finding` of each failed check, its `picture`, and the detection of `copies`.
 //! `groups` lists what the submissions of a class have in common.
-//! `application` is the graph of its objects. The other public modules answer questions about the trace and the store.
+//! `application` is the graph of its objects, and `withheld_checks` what students learn of hidden checks.
+//! The other public modules answer questions about the trace and the store.
 //!
 //! `message_fields` reads the JSON of messages for the pictures.
 
@@ -21,6 +22,7 @@ pub mod report;
 pub mod request_info;
 pub mod request_stages;
 pub mod store_history;
+pub mod withheld_checks;
 
 #[cfg(test)]
 use labkit_test_translations as _;

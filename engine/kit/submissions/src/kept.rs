@@ -68,13 +68,14 @@ impl Kept {
 
     fn files(&self) -> BTreeMap<String, Vec<u8>> {
         let Ok(mut archive) = ZipArchive::new(Cursor::new(self.zip())) else { return BTreeMap::new() };
+        let count = archive.len().min(FILES_MAX + 1);
         let read = |index| {
             let mut file = archive.by_index(index).ok()?;
             let mut content = Vec::new();
             file.by_ref().take(SUBMISSION_BYTES_MAX).read_to_end(&mut content).ok()?;
             Some((file.name().ok()?.into_owned(), content))
         };
-        (0..self.paths.len().min(FILES_MAX)).filter_map(read).collect()
+        (0..count).filter_map(read).collect()
     }
 
     pub fn zip(&self) -> Vec<u8> {

@@ -11,6 +11,7 @@
 //! - [`sources`]: finds programs that are submitted as plain source files, and [`commands`] a controller in another
 //!   language. `located` lists the files for both.
 //! - [`manifests`]: finds homework that is only manifests, among the files that `repository` lists.
+//! - [`submitted_files`]: reads the files that `file` checks ask for.
 //! - [`kept`]: the copy of a submission for later runs. [`printable`]: escapes names for output. [`time`]: parses the times
 //!   that platforms write.
 //! - [`roster`]: the students of a course.
@@ -36,6 +37,7 @@ mod repository;
 pub mod roster;
 pub mod sources;
 mod submission;
+pub mod submitted_files;
 pub mod survey;
 #[cfg(test)]
 mod tests;

@@ -1,6 +1,6 @@
 //! Finds homework that consists of plain manifests: one file, a folder, a ZIP file or a repository.
 //!
-//! Invariant: a note names each manifest that is left out.
+//! Invariant: a note names each manifest that is left out, apart from those of a handout beside the work.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
@@ -170,6 +170,7 @@ impl UploadFiles {
     /// Drops the folders that have a `lab.yaml` or a `submission.yaml`. Their manifests belong to a handout, or to
     /// the submission for another lab.
     fn leave_out_labkit_folders(&mut self) {
+        self.leave_out_handout();
         let owners = self.manifests.iter().filter(|located| is_lab_or_submission(located));
         let mut owners: Vec<_> = owners.map(|located| located.file.clone()).collect();
         owners.sort_by_key(|owner| owner.folder().len());
@@ -184,6 +185,21 @@ impl UploadFiles {
                     "the manifests in the folder of {path} belong to that file, so they are not applied"
                 ));
             }
+        }
+    }
+
+    /// Drops the output of `labkit pack` if the work is beside it, as in a repository that tests itself.
+    fn leave_out_handout(&mut self) {
+        let paths: BTreeSet<&str> = self.manifests.iter().map(|located| located.file.path.as_str()).collect();
+        let mut folders = paths.iter().filter_map(|path| path.strip_suffix("/labs/course.yaml"));
+        let is_handout = |folder: &&str| paths.contains(format!("{folder}/schemas/lab.schema.json").as_str());
+        let Some(handout) = folders.find(is_handout).map(PathBuf::from) else { return };
+        let is_outside = |located: &Located| !Path::new(&located.file.path).starts_with(&handout);
+        let has_objects =
+            |located: &Located| read_manifest(located).is_ok_and(|bytes| mentions_object(&bytes));
+        if self.manifests.iter().any(|located| is_outside(located) && has_objects(located)) {
+            self.manifests.retain(is_outside);
+            self.others.retain(is_outside);
         }
     }
 

@@ -6,6 +6,9 @@
 //! Each version has a *claim*: the points that the student's own lab showed. Claims are not trusted, and only decide
 //! which versions the grader replays first. After a lab was corrected they say nothing, so the work is replayed up to
 //! each command.
+//!
+//! A claim has no points of hidden checks. Of the versions with the same claim, the last one stands for the others, so that
+//! trying one value after the other buys nothing.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -63,6 +66,8 @@ pub(crate) struct Merit {
 pub struct Policy<'a> {
     pub is_exam: bool,
     pub points_max: u32,
+    /// The part of `points_max` that hidden checks award.
+    pub points_withheld: u32,
     /// The share of its points that a version keeps after penalties, from 0 to 1. In an exam, less than 1 is too late.
     pub share: &'a dyn Fn(&Candidate) -> f64,
     /// The instructor has accepted this entry. It has no penalty, and in an exam it counts.
@@ -113,7 +118,7 @@ type Scored = Confirmed;
 
 impl Policy<'_> {
     pub fn without_deadline(is_exam: bool, points_max: u32) -> Policy<'static> {
-        Policy { is_exam, points_max, share: &|_| 1.0, accepted: None }
+        Policy { is_exam, points_max, points_withheld: 0, share: &|_| 1.0, accepted: None }
     }
 
     fn accepts(&self, candidate: &Candidate) -> bool {
@@ -276,6 +281,7 @@ impl Search<'_> {
         // The versions whose replay has failed, with the most points that they could have earned.
         let mut unknown = Vec::new();
         self.confirm_uncertain(&mut unknown)?;
+        self.confirm_withheld()?;
         for at_best in self.abandoned_claims() {
             if self.would_win(&at_best) {
                 self.confirm(&at_best)?;
@@ -311,6 +317,20 @@ impl Search<'_> {
             }
             if self.confirm(&claim)?.is_none() {
                 unknown.push(at_best);
+            }
+        }
+        Ok(())
+    }
+
+    /// Replays the versions that hidden checks may lift above the winner.
+    fn confirm_withheld(&mut self) -> Result<(), Choice> {
+        if self.policy.points_withheld == 0 {
+            return Ok(());
+        }
+        for claim in self.best_claims_of_attempts() {
+            let points = claim.points.saturating_add(self.policy.points_withheld).min(self.policy.points_max);
+            if self.would_win(&Scored { points, ..claim }) && self.confirm(&claim)?.is_none() {
+                return Err(Choice::Open(claim.candidate));
             }
         }
         Ok(())
@@ -385,6 +405,19 @@ impl Search<'_> {
         }
         promising.truncate(2 * REPLAYS_MAX);
         promising
+    }
+
+    /// Returns the last version with the highest claim for each attempt and each penalty. The best come first.
+    fn best_claims_of_attempts(&self) -> Vec<Scored> {
+        let mut best = BTreeMap::new();
+        for claim in self.claims.iter().filter(|claim| !claim.candidate.is_untouched) {
+            let so_far = best.entry((claim.candidate.attempt, claim.share.to_bits())).or_insert(*claim);
+            *so_far = std::cmp::max_by(*so_far, *claim, Scored::compare);
+        }
+        let mut best: Vec<Scored> = best.into_values().collect();
+        best.sort_by(|one, other| other.compare(one));
+        best.truncate(REPLAYS_MAX);
+        best
     }
 
     /// Returns the best and latest states that the student has left, with all points. They claim what had passed by then,

@@ -25,6 +25,8 @@ const IN_BOOK: &[&str] = &[
     "public-session",
 ];
 const IN_HANDOUT: &[&str] = &["public-comment-in-given-file", "public-linked-page", "public-page"];
+/// What a student reads about the hidden check that their work fails. Only an autograder shows its id.
+const IN_FEEDBACK: &[&str] = &["hidden-hint", "hidden-sentence", "hidden-title", "hidden-value"];
 const IN_EXAM: &[&str] = &["paper-page", "paper-setup"];
 
 fn for_each_course(test: impl Fn(MarkedCourse)) {
@@ -87,7 +89,11 @@ fn the_book_and_the_handouts_have_only_what_students_may_have() {
 
         // The copy still works without the comments, and is the same lab for the grader.
         let words = ["run", "open", "--course", "labkit-student", "--submission", "labs/open/solution"];
-        assert_eq!(course.home.json(&words)["points"], 10);
+        let report = course.home.json(&words);
+        assert_eq!([&report["points"], &report["pointsMax"]], [10, 10]);
+        assert_eq!(report["withheldChecks"], json!({"count": 3, "points": 4}));
+        let page = course.home.read("labkit-book/en/labs/open/index.html");
+        assert!(page.contains("Grading adds 3 hidden checks, worth 4 points."));
         let line = "labkit submit --force --out work; labkit stop";
         course.home.run(&["shell", "open", "--course", "labkit-student", "-c", line]).exits_with(0);
         assert!(course.home.read("work/submission.yaml").contains("labVersion"));
@@ -106,6 +112,7 @@ fn the_lecturers_book_has_the_rest_and_marks_it() {
             "exam-afterword",
             "exam-check",
             "exam-hint",
+            "hidden-title",
             "lecturer-page",
             "manifest-comment",
             "page-comment",
@@ -122,9 +129,8 @@ fn the_lecturers_book_has_the_rest_and_marks_it() {
         let page = |lab: &str| course.home.read(&format!("labkit-lecturer-book/en/labs/{lab}/index.html"));
         assert!(page("midterm").contains(">Exam, withheld from students<"));
         assert!(page("later").contains(">Withheld from students<"));
-        assert!(
-            page("open").contains("solution (withheld from students)") && !page("open").contains("Withheld")
-        );
+        assert!(page("open").contains("solution (withheld from students)"));
+        assert_eq!(page("open").matches(">Withheld from students<").count(), 3, "one for each hidden check");
     });
 }
 
@@ -181,18 +187,13 @@ fn a_class_gives_a_student_only_the_course_and_their_own_work() {
         let mut work = |name: &str, marker: &str| {
             let laptop = Home::new();
             let link = join(&laptop, &server, name);
-            let answer = format!("labkit answer word {}; labkit stop", course.marker(marker));
+            let marker = course.marker(marker);
+            let answer = format!("kubectl create configmap c; labkit answer word {marker}; labkit stop");
             laptop.run_in("markers", &["shell", "open", "-c", &answer]).exits_with(0);
             (laptop, link.rsplit('=').next().unwrap().to_owned())
         };
         let (laptop, token) = work("1001", "own-work");
         let (_, token_of_other) = work("1002", "work-of-another-student");
-        server.order("release", &json!({"lab": "open", "isReleased": true}));
-        for token in [&token, &token_of_other] {
-            wait_for("the feedback", || {
-                request(&address, "GET /class/feedback/open", token).starts_with(b"HTTP/1.0 200")
-            });
-        }
         let ask = |course: &mut MarkedCourse, token: &str| {
             let mut lines = vec![
                 "POST /class/join".to_owned(),
@@ -205,7 +206,14 @@ fn a_class_gives_a_student_only_the_course_and_their_own_work() {
             lines.iter().flat_map(|line| course.in_bytes(request(&address, line, token))).collect::<Names>()
         };
         assert_eq!(ask(&mut course, &token), names(&[&["own-work"]]));
-        assert_eq!(ask(&mut course, &token_of_other), names(&[&["work-of-another-student"]]));
+        server.order("release", &json!({"lab": "open", "isReleased": true}));
+        for token in [&token, &token_of_other] {
+            wait_for("the feedback", || {
+                course.in_bytes(request(&address, "GET /class/feedback/open", token)).contains("hidden-value")
+            });
+        }
+        assert_eq!(ask(&mut course, &token), names(&[IN_FEEDBACK, &["own-work"]]));
+        assert_eq!(ask(&mut course, &token_of_other), names(&[IN_FEEDBACK, &["work-of-another-student"]]));
         assert_eq!(crawl(&mut course, "class/.site/book", &address, "", &token), names(&[IN_BOOK]));
         assert_eq!(crawl(&mut course, "class/.site/exams", &address, "/class/exam", &token), Names::new());
         assert_eq!(crawl(&mut course, "class/work", &address, "/class/work", &token), Names::new());
@@ -250,7 +258,7 @@ fn feedback_and_an_autograders_results_show_no_other_work_and_no_withheld_check(
         assert!(course.in_folder(&course.home.path().join("grades")).contains("work-of-another-student"));
         let pages = folder_contents(&course.home.path().join("grades"));
         let (_, page) = pages.into_iter().find(|(path, _)| path.ends_with("feedback/1001.html")).unwrap();
-        assert_eq!(course.in_bytes(page), names(&[&["own-work"]]));
+        assert_eq!(course.in_bytes(page), names(&[IN_FEEDBACK, &["own-work"]]));
 
         let mut autograde = |lab: &str, flags: &[&str]| {
             let work = format!("in/{}/1001", lab.rsplit('/').next().unwrap());

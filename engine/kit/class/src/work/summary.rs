@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use jiff::Timestamp;
-use labkit_checks::Task;
+use labkit_checks::{Check, Task};
 use labkit_work::{Cause, EntryId, Journal, Receipt, Work, WorkError};
 use ring::digest::{Context, SHA256};
 
@@ -57,11 +57,17 @@ impl Summary {
         // A journal that the instructor has copied into the folder has no receipt.
         let receipt = first_receipt(work, latest.entry).unwrap_or(Receipt { received: header.at, due: None });
         let progress = work.receipt(last_progress(work, latest.entry, tasks)?).unwrap_or(receipt);
-        let done: Vec<bool> = snapshot.ends.iter().flatten().take(tasks.len()).map(|end| end.done).collect();
+        let mut done: Vec<bool> =
+            snapshot.ends.iter().flatten().take(tasks.len()).map(|end| end.done).collect();
         let task = snapshot.task().min(tasks.len().saturating_sub(1));
         let open_task = if done.len() <= task { tasks.get(task) } else { None };
-        let open_check = open_task
-            .and_then(|task| task.checks.iter().position(|check| !snapshot.passed.contains(&check.id)));
+        let is_open = |check: &Check| !check.withheld && !snapshot.passed.contains(&check.id);
+        let open_check = open_task.and_then(|task| task.checks.iter().position(is_open));
+        // The student's lab never ends a last task with hidden checks.
+        let has_withheld = open_task.is_some_and(|task| task.checks.iter().any(|check| check.withheld));
+        if has_withheld && open_check.is_none() && task + 1 == tasks.len() {
+            done.push(true);
+        }
         Ok(Some(Summary {
             revision,
             receipt,

@@ -1,7 +1,7 @@
 //! Chooses the advice with which `labkit check` and `labkit hint` end.
 
 use labkit_live::nothing_to_submit;
-use labkit_live::protocol::replies::CheckResults;
+use labkit_live::protocol::replies::{CheckResults, TaskView};
 use labkit_screen::Screen;
 use labkit_text::{Text, text};
 
@@ -15,11 +15,22 @@ pub fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     if checked.cluster.is_some() {
         return screen.wrap("", next_on_real_cluster(checked));
     }
+    let index = checked.current_task.unwrap_or(checked.tasks.len().saturating_sub(1));
+    if checked.tasks.get(index).is_some_and(TaskView::passes_visible_checks) {
+        return after_visible_checks(screen, checked, index);
+    }
     let Some(index) = checked.current_task else {
         let is_review = labkit_course::drills::parse_review_name(&checked.lab).is_some();
         return screen.wrap("", if is_review { review_done(screen) } else { all_done(screen) });
     };
     screen.wrap("", next_in_task(screen, checked, index))
+}
+
+fn after_visible_checks(screen: &Screen, checked: &CheckResults, index: usize) -> Vec<String> {
+    let reminder = text!("The visible checks pass. Make sure that your work meets the whole task.");
+    let is_last = index + 1 == checked.tasks.len();
+    let next = if is_last { next_in_task(screen, checked, index) } else { text!("Next: labkit next") };
+    [screen.wrap("", reminder), screen.wrap("", next)].concat()
 }
 
 fn next_in_task(screen: &Screen, checked: &CheckResults, index: usize) -> Text {

@@ -58,6 +58,7 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
             page.extend(lines);
         }
         page.extend(waiting_lines(screen, &waiting));
+        page.extend(task.withheld_notice.iter().flat_map(|notice| screen.wrap("  ", notice)));
         if is_done && checked.can_earn_more(task) && checked.cluster.is_none() {
             let text = text!(
                 "These are the results from when you left this task. To retry it, run labkit reset --task {number}.",

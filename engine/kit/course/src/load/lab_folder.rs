@@ -251,8 +251,8 @@ impl LabFolder {
         names
     }
 
-    /// Identifies the lab's behaviour: the cluster, its faults and the checks. Texts, points and correct answers are
-    /// left out, so the copy for students has the same version.
+    /// Identifies the lab's behaviour: the cluster, its faults and the checks. Texts, points, correct answers and
+    /// hidden checks are left out, so the copy for students has the same version.
     pub fn version(&self) -> String {
         if let Some(exam) = &self.lab.exam {
             return exam.lab_version.clone();

@@ -31,8 +31,10 @@ mod scalars;
 mod scripts;
 mod student_files;
 mod submissions;
+mod submitted_files;
 mod task_references;
 mod version;
+mod withheld;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

@@ -19,6 +19,7 @@ use super::aliases;
 use super::names::known_names;
 use super::reader::LoadedFile;
 use super::task_references::validate_task;
+use super::{submitted_files, withheld};
 use crate::availability::{release_time, solutions_time};
 use crate::course::{Course, LabEntry};
 use crate::drills::Cause;
@@ -228,6 +229,8 @@ fn validate_lab(validator: &mut Validator<'_>, lab: &Lab, value: &Value, folder:
         validate_steps(validator, &format!("/tasks/{index}/setup"), &task.setup, lab, Role::Setup);
         validate_task(validator, &format!("/tasks/{index}"), task, lab);
         aliases::validate(validator, &format!("/tasks/{index}"), task, &value["tasks"][index], lab);
+        submitted_files::validate(validator, &format!("/tasks/{index}"), task, &value["tasks"][index]);
+        withheld::validate(validator, &format!("/tasks/{index}"), task, &value["tasks"][index], lab);
     }
 }
 

@@ -15,7 +15,7 @@ use super::manifests::{Homework, manifest_files};
 use super::names::known_names;
 use super::program_edits::Originals;
 use super::reader::{self, FileKind, LoadedFile};
-use super::{earlier, inline, references};
+use super::{earlier, inline, references, submitted_files};
 use crate::lab::Lab;
 use crate::source::{Files, is_absent, join};
 use crate::submission::Submission;
@@ -95,7 +95,7 @@ pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab, examples: Exa
         if files.list(&join(folder, &name)).iter().any(|file| file == UNTRUSTED_FILE) {
             own.untrusted.push(name.clone());
         }
-        match load_one(files, folder, &name, lab) {
+        match load_with_files(files, folder, &name, lab) {
             Ok(submission) => own.insert(&name, submission),
             Err(problems) => {
                 own.invalid.insert(name, problems);
@@ -145,6 +145,20 @@ fn load_manifests(
         problem.file = join(folder, &problem.file);
     }
     Some(Err(problems))
+}
+
+/// Like [`load_one`], with the files that `file` checks read. Students do not submit `start/` as a folder.
+fn load_with_files(
+    files: &dyn Files,
+    folder: &str,
+    name: &str,
+    lab: &Lab,
+) -> Result<Submission, Vec<Diagnostic>> {
+    let mut submission = load_one(files, folder, name, lab)?;
+    if name != "start" {
+        submission.files = submitted_files::load(files, &join(folder, name), lab)?;
+    }
+    Ok(submission)
 }
 
 /// Loads one of the lab's own submissions, from its submission.yaml or from its manifests.

@@ -4,17 +4,23 @@ use serde_json::Value;
 
 use super::edits::{items, remove};
 use super::scalars;
+use crate::lab::Lab;
 
 /// Removes the fields of `lab.yaml` that only decide what labkit shows, so that saved work outlasts a change of them.
 pub(super) fn remove_presentation(lab: &mut Value) {
     remove(Some(lab), &["picture", "files", "guided"]);
     for task in items(lab, "tasks") {
         remove(Some(task), &["deletes", "showsSetup", "needs", "endsWith"]);
+        // A live lab depends only on whether a task has hidden checks.
+        if let Some(withheld) = task.get_mut("withheldChecks") {
+            *withheld = Value::Bool(true);
+        }
     }
 }
 
 /// Computes [`LabFolder::version`] from the content of `lab.yaml`.
 pub(super) fn version_of(mut played: Value) -> String {
+    Lab::withhold_checks(&mut played);
     remove_presentation(&mut played);
     remove(Some(&mut played), &["metadata", "title", "minutes", "objectives", "anyOrder", "allowUndo"]);
     for pointer in scalars::check_pointers(&played) {

@@ -124,7 +124,13 @@ fn assess_history<E>(
     let terms = &submitted.terms;
     let is_exam = terms.is_exam(&history.candidates);
     let share = |candidate: &Candidate| terms.share(candidate, is_exam);
-    let policy = Policy { is_exam, points_max: history.points_max, share: &share, accepted: terms.accepted };
+    let policy = Policy {
+        is_exam,
+        points_max: history.points_max,
+        points_withheld: history.points_withheld,
+        share: &share,
+        accepted: terms.accepted,
+    };
     let mut replayed = ReplayedVersions::new();
     let mut replays = BTreeMap::new();
     loop {
@@ -214,10 +220,12 @@ fn assess_decision(
     Assessment { choice: Some(choice), last_arrival: terms.last_arrival(&history.candidates), ..assessment }
 }
 
-/// Asks about the points that a history claims. They include those of its finished tasks.
+/// Asks about the points that a history claims. They include those of its finished tasks, and none of hidden checks.
 fn ask_about_claim(replay: &mut grade_result::Replay, claimed: u32) {
     let points = replay.report.points;
-    let gains = Gains::from([(Doubt::UnconfirmedClaim.name(), i64::from(claimed.saturating_sub(points)))]);
+    let visible = replay.report.checks().filter(|(_, check)| !check.withheld);
+    let confirmed: u32 = visible.map(|(_, check)| check.points).sum();
+    let gains = Gains::from([(Doubt::UnconfirmedClaim.name(), i64::from(claimed.saturating_sub(confirmed)))]);
     replay.questions.retain(|question| question.doubt != Doubt::UnconfirmedClaim);
     replay.questions.extend(unconfirmed_claim(points, Text::default(), gains).if_it_matters());
 }

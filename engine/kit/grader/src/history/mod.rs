@@ -32,6 +32,7 @@ pub struct History {
     /// From the oldest to the latest.
     candidates: Vec<Candidate>,
     points_max: u32,
+    points_withheld: u32,
     written: FieldValues<WrittenAnswers>,
     /// The random seeds of the attempts.
     seeds: BTreeSet<u64>,

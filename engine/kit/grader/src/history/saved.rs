@@ -147,6 +147,7 @@ impl SavedWork {
         Ok(History {
             candidates: self.candidates(folder),
             points_max: lab.points_max(),
+            points_withheld: lab.points_withheld(),
             written,
             seeds: self.work.field::<u64>("chance")?.into_values().into_iter().collect(),
             damage: self.damage.iter().map(|damage| damage.in_language(language)).collect(),
@@ -171,7 +172,10 @@ pub fn counted_version(
     let Some(file) = files.read_export() else { return Ok(None) };
     let Ok(Some(saved)) = SavedWork::of_export(&file.content, lab.name()) else { return Ok(None) };
     let candidates = saved.candidates(lab);
-    let policy = Policy::without_deadline(Terms::default().is_exam(&candidates), lab.lab.points_max());
+    let policy = Policy {
+        points_withheld: lab.lab.points_withheld(),
+        ..Policy::without_deadline(Terms::default().is_exam(&candidates), lab.lab.points_max())
+    };
     let mut replays = BTreeMap::new();
     let counted = loop {
         match labkit_work::choose(&candidates, &policy, &replays) {

@@ -29,6 +29,7 @@ fn history(versions: &[Saved]) -> History {
     History {
         candidates: work.candidates(),
         points_max: 10,
+        points_withheld: 0,
         written: FieldValues::default(),
         seeds: BTreeSet::new(),
         damage: Vec::new(),

@@ -308,7 +308,7 @@ impl Pool {
         script_output: Option<String>,
     ) -> GradeRequest {
         let origin = if !submitted.is_of_class() {
-            Origin::Upload
+            if submitted.is_kept { Origin::CopyOfUpload } else { Origin::Upload }
         } else if submitted.is_kept {
             Origin::CopyOfClass
         } else {

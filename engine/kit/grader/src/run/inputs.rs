@@ -11,7 +11,7 @@ use labkit_course::{LabFolder, LoadedCourse, MemoryFiles, PolicyFile};
 use labkit_files::{Access, EditableFile};
 use labkit_gradebook::output::Output;
 use labkit_gradebook::{ClassTerms, Context, KnownLab, Rules, SheetFile, StoredGradebook};
-use labkit_handout::require_checks;
+use labkit_handout::require_all_checks;
 use labkit_submissions::printable::readable;
 use labkit_submissions::roster::Roster;
 use labkit_submissions::roster::table::TABLE_BYTES_MAX;
@@ -107,7 +107,7 @@ impl Inputs {
         });
         inputs.new_decisions = decide::read(options, &mut inputs.context)?;
         for (lab, downloads) in downloads {
-            require_checks(&lab).map_err(RunError::Handout)?;
+            require_all_checks(&lab).map_err(RunError::Handout)?;
             inputs.read_teams(options, lab.name(), clock)?;
             let roster = inputs.roster_of(lab.name());
             let mut class = Class::new(lab.name(), downloads, roster, &inputs.rules, options.language);

@@ -145,7 +145,7 @@ impl<'a> Replayer<'a> {
             && !submission.steps.is_empty()
             && let Some(path) = self.path.and_then(|path| path.canonicalize().ok())
         {
-            return Source::Manifests(path.into_os_string());
+            return Source::Manifests(path.into_os_string(), submission.files.clone());
         }
         Source::Sent(Box::new(submission.clone()))
     }

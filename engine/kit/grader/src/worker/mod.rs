@@ -101,7 +101,7 @@ impl Job<'_> {
 
     fn read_and_grade(&self, target: Target, script_output: Option<&str>) -> Result<Answer, ReadError> {
         let Job { lab, request, language, .. } = *self;
-        let reader = Reader { lab, request, language, keep_files: send_files };
+        let reader = Reader::new(lab, request, language, send_files);
         let (mut submission, mut notes) = match reader.read()? {
             Found::Submission(submission, notes) => (*submission, localize(&notes, language)),
             Found::Command(work) => return Ok(Answer::Command(work)),

@@ -6,10 +6,12 @@ use std::path::{Path, PathBuf};
 use labkit_course::{LabFolder, MemoryFiles, Submission};
 use labkit_live::session::{is_from_newer_release, load_submission};
 use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::submitted_files::SubmittedFile;
 use labkit_reports::report::Outcome;
 use labkit_submissions::SubmissionFiles;
 use labkit_submissions::kept::Kept;
 use labkit_submissions::printable::readable;
+use labkit_submissions::submitted_files::FoundFiles;
 use labkit_submissions::survey::{Outline, survey};
 use labkit_submissions::upload::{Form, FoundWork, read_upload};
 use labkit_text::{Language, Text, text};
@@ -56,15 +58,35 @@ impl ReadError {
 
 /// Reads the files that a request names.
 pub(super) struct Reader<'a> {
-    pub lab: &'a LabFolder,
-    pub request: &'a GradeRequest,
-    pub language: Language,
+    lab: &'a LabFolder,
+    request: &'a GradeRequest,
+    language: Language,
+    /// The files for the lab's `file` checks.
+    submitted: FoundFiles,
     /// Gets a copy of the files as soon as they are found, so that the copy survives a crash.
-    pub keep_files: fn(Kept),
+    keep_files: fn(Kept),
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
+    pub fn new(
+        lab: &'a LabFolder,
+        request: &'a GradeRequest,
+        language: Language,
+        keep_files: fn(Kept),
+    ) -> Reader<'a> {
+        let submitted = match request.origin {
+            Origin::Upload | Origin::CopyOfUpload => {
+                FoundFiles::at(Path::new(&request.path), &request.beside, &lab.lab)
+            }
+            Origin::Class(_) | Origin::CopyOfClass => FoundFiles::default(),
+        };
+        Reader { lab, request, language, submitted, keep_files }
+    }
+
     pub fn read(&self) -> Result<Found, ReadError> {
+        if let Some(problem) = self.unknown_file() {
+            return Err(self.unreadable(&Unreadable { outcome: Outcome::Unreadable, problem }));
+        }
         match self.read_any_form() {
             // The student is not to blame if the grader lacks the permission to read a file.
             Err(ReadError::Invalid(problems)) if is_forbidden(self.path(), &self.request.beside) => {
@@ -80,7 +102,24 @@ impl Reader<'_> {
         let produced = load_submission(&files, "", &self.lab.lab)
             .map_err(|problems| ReadError::Invalid(list_problems(&problems, self.language)))?;
         let answers = original.answers.into_iter().chain(produced.answers).collect();
-        Ok(self.admitted_part(Submission { answers, script: None, ..produced }))
+        Ok(self.admitted_part(Submission { answers, script: None, files: original.files, ..produced }))
+    }
+
+    /// Names a file that a check asks for, and that the grader cannot see through no fault of the student.
+    fn unknown_file(&self) -> Option<Text> {
+        if matches!(self.request.origin, Origin::CopyOfUpload) {
+            let path = self.submitted.not_kept.first()?;
+            return Some(text!(
+                "the copy of the submission lacks {path}, which the lab now checks; grade the original again"
+            ));
+        }
+        let (path, _) = self.submitted.files.iter().find(|(_, file)| **file == SubmittedFile::Unreadable)?;
+        is_forbidden(self.path(), &self.request.beside)
+            .then(|| text!("labkit has no permission to read {path}"))
+    }
+
+    fn keep(&self, kept: Kept) {
+        (self.keep_files)(self.submitted.add_to(kept));
     }
 
     fn read_any_form(&self) -> Result<Found, ReadError> {
@@ -89,14 +128,14 @@ impl Reader<'_> {
         }
         match read_upload(self.path(), &self.request.beside, self.lab, self.request.form) {
             FoundWork::Command(found, kept) => {
-                (self.keep_files)(kept);
+                self.keep(kept);
                 let notes = localize(&found.notes, self.language);
                 let work =
                     CommandWork { program: found.program, run: found.command.run, files: found.files, notes };
                 Ok(Found::Command(Box::new(work)))
             }
             FoundWork::Assembled(found) => {
-                (self.keep_files)(found.kept);
+                self.keep(found.kept);
                 if found.submission.steps.is_empty() {
                     return Err(ReadError::Invalid(localize(&found.notes, self.language)));
                 }
@@ -117,7 +156,7 @@ impl Reader<'_> {
 
     fn read_class_work(&self) -> Result<Option<Found>, ReadError> {
         let work = match &self.request.origin {
-            Origin::Upload => Ok(None),
+            Origin::Upload | Origin::CopyOfUpload => Ok(None),
             Origin::Class(folders) => {
                 let folders: Vec<PathBuf> = folders.iter().map(PathBuf::from).collect();
                 SavedWork::of_class(&folders, self.lab.name()).map(Some)
@@ -128,7 +167,7 @@ impl Reader<'_> {
         if self.request.version.is_none()
             && let Some(kept) = work.to_kept()
         {
-            (self.keep_files)(kept);
+            self.keep(kept);
         }
         self.read_version(&work, Vec::new()).map(Some)
     }
@@ -140,13 +179,13 @@ impl Reader<'_> {
             && let Some(work) = SavedWork::of_export(&file.content, lab.name()).transpose()
         {
             if self.request.version.is_none() {
-                (self.keep_files)(Kept::of_file(SUBMISSION_FILE, file));
+                self.keep(Kept::of_file(SUBMISSION_FILE, file));
             }
             let work = work.map_err(|error| self.unreadable(&error))?;
             return self.read_version(&work, files.notes);
         }
         let submission = load_submission(&files, "", &lab.lab);
-        (self.keep_files)(files.kept(self.path(), &self.request.beside));
+        self.keep(files.kept(self.path(), &self.request.beside));
         match submission {
             Ok(submission) if submission == lab.start && files.is_starting_point_of(lab.name()) => {
                 Err(ReadError::Absent(unchanged_handout()))
@@ -185,6 +224,7 @@ impl Reader<'_> {
     }
 
     fn found(&self, submission: Submission, notes: Vec<Text>) -> Found {
+        let submission = Submission { files: self.submitted.files.clone(), ..submission };
         Found::Submission(Box::new(self.admitted_part(submission)), notes)
     }
 

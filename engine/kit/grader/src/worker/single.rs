@@ -28,7 +28,7 @@ pub(super) fn answer(
 fn try_answer(lab: &LabFolder, request: SingleRequest, limits: Limits) -> Result<SingleAnswer, Failure> {
     let submission = match request.source {
         Source::Sent(submission) => *submission,
-        Source::Manifests(path) => read_manifests(lab, Path::new(&path))?,
+        Source::Manifests(path, files) => Submission { files, ..read_manifests(lab, Path::new(&path))? },
     };
     match request.purpose {
         Purpose::Report(options) => {

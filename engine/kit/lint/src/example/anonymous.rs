@@ -1,6 +1,7 @@
 //! Removes a student's name from the values of a submission, such as the image `kim/web`.
 
 use labkit_course::Submission;
+use labkit_notation::submitted_files::SubmittedFile;
 use regex::Regex;
 use serde_json::Value;
 
@@ -20,6 +21,11 @@ pub(crate) fn without_names(submission: &Submission, names: &[String]) -> Option
     let pattern = Regex::new(&format!(r"(?i)\b(?:{})\b", names.join("|"))).ok()?;
     let mut anonymous = submission.clone();
     anonymous.answers.values_mut().for_each(|answer| replace(answer, &pattern));
+    for file in anonymous.files.values_mut() {
+        if let SubmittedFile::Text(text) | SubmittedFile::Elsewhere(text) = file {
+            *text = pattern.replace_all(text, REPLACEMENT).into_owned();
+        }
+    }
     for step in &mut anonymous.steps {
         let written = serde_json::to_value(&*step).expect("a step is plain data");
         let mut replaced = written.clone();

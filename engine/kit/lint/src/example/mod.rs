@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use labkit_course::{LabFolder, Submission};
 use labkit_notation::document::to_compact_yaml;
+use labkit_notation::submitted_files::{KEPT_FILES, SubmittedFiles, format_kept_files};
 use labkit_replay::{GradeOptions, grade};
 use labkit_reports::report::Report;
 use labkit_screen::Failure;
@@ -43,7 +44,7 @@ impl ExampleKind {
     }
 }
 
-/// A right or a wrong solution. It has only the student's objects, steps and answers: no comment and no other file.
+/// A right or a wrong solution. It has only the student's objects, steps and answers, and the files that checks read.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Example {
     /// The contents, by their paths in the solution's folder.
@@ -108,8 +109,13 @@ impl Example {
                 ));
             }
         }
+        let mut files = BTreeMap::new();
+        if !submission.files.is_empty() {
+            files.insert(KEPT_FILES.to_owned(), format_kept_files(&submission.files));
+        }
         if is_manifests {
-            return Ok(Example { files: manifest_files(lab, &submission), report, warnings });
+            files.extend(manifest_files(lab, &submission));
+            return Ok(Example { files, report, warnings });
         }
         let recorded = record(lab, &submission, seed);
         role.check_points(&recorded.report).map_err(ExampleError::Refused)?;
@@ -118,8 +124,8 @@ impl Example {
                 "with the variants of seed {seed}, it gets a different score; replace the values of variants with their variables"
             ));
         }
-        let mut submission = recorded.submission;
-        let mut files = extract_sources(&mut submission, &lab.lab);
+        let mut submission = Submission { files: SubmittedFiles::new(), ..recorded.submission };
+        files.extend(extract_sources(&mut submission, &lab.lab));
         files.insert("submission.yaml".to_owned(), to_compact_yaml(&submission));
         Ok(Example { files, report: recorded.report, warnings })
     }

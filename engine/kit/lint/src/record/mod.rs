@@ -118,7 +118,12 @@ fn exact_form(live: &Submission) -> Submission {
             ..Played::default()
         },
     );
-    let without_work = Submission { played, observed: live.observed.clone(), ..Submission::new(&live.lab) };
+    let without_work = Submission {
+        played,
+        observed: live.observed.clone(),
+        files: live.files.clone(),
+        ..Submission::new(&live.lab)
+    };
     // The course's own submissions also run with other variants, where a step may have another outcome.
     let steps: Vec<Step> = live.steps.iter().map(|step| Step { outcome: None, ..step.clone() }).collect();
     let mut work = json!({"steps": with_last_programs(&steps), "answers": live.answers});

@@ -118,7 +118,7 @@ fn is_untested(task: &Task, check: &Check, failed: &BTreeSet<String>) -> bool {
 /// What a check tests, without its wording and its points.
 pub(crate) fn condition_of(check: &Check) -> Value {
     let mut condition = json!(check);
-    for field in ["id", "title", "points", "hint", "says", "after"] {
+    for field in ["id", "title", "points", "withheld", "hint", "says", "after"] {
         condition.remove(field);
     }
     condition

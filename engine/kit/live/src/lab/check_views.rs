@@ -3,6 +3,7 @@
 use labkit_checks::{Check, Task};
 use labkit_reports::finding::Finding;
 use labkit_reports::report::{CheckReport, Verdict};
+use labkit_reports::withheld_checks::WithheldChecks;
 use labkit_text::{Text, text};
 
 use super::{LiveLab, tasks};
@@ -37,6 +38,7 @@ pub(super) fn task_view(live: &LiveLab, task: &Task, reports: &[CheckReport], be
         text: tasks::from_page(live, Folds::Closed, Part::Task(&task.id)),
         begun,
         state: TaskState::Open,
+        withheld_notice: task.withheld_checks.map(WithheldChecks::notice),
         explanation: if is_solved { task.explanation.clone() } else { None },
         checks: results()
             .map(|(check, report)| check_in_task(live, task, check, report, &disclosure))

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_course::Lab;
+use labkit_reports::withheld_checks::WithheldChecks;
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use labkit_work::{Choice, Decision, Policy, Release, Version, choose};
@@ -46,6 +47,10 @@ fn describe(live: &LiveLab, chosen: GradedVersion, earlier_work: Option<Text>) -
     let mut trials =
         lab.lab.tasks.iter().flat_map(|task| &task.checks).filter_map(|check| check.trial.as_ref());
     let adds_seeds = shows_results && trials.any(|trial| !trial.faults.is_empty());
+    let mut caveats = Vec::from_iter(lab.lab.withheld_checks().map(WithheldChecks::notice));
+    if adds_seeds {
+        caveats.push(text!("This score is not final: grading tries your program with three more seeds, which can cost points."));
+    }
     let is_solved = shows_results && graded.checks().all(|(_, check)| check.verdict.is_good());
     // Other variants count in a lab, and the student has read that on entering the ID.
     let student_advice = if student.is_none() || lab.lab.assigns_variants() {
@@ -65,9 +70,7 @@ fn describe(live: &LiveLab, chosen: GradedVersion, earlier_work: Option<Text>) -
         points_max: graded.points_max,
         is_solved,
         earlier_work,
-        points_caveat: adds_seeds.then(|| {
-            text!("This score is not final: grading tries your program with three more seeds, which can cost points.")
-        }),
+        points_caveat: (!caveats.is_empty()).then(|| Text::joined(&caveats, " ")),
         lost,
         left_out: chosen.left_out,
         exam: live.exam(),

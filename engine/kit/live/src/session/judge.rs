@@ -124,7 +124,7 @@ impl Session {
         run.trials.note_actions(Some(self.snapshot_changes()), run.now());
         let task = &self.lab().tasks[index];
         let has_open_question = task.answer_checks().any(|question| run.answered(&question.id).is_none());
-        if has_open_question || task.is_in_progress(run) {
+        if has_open_question || task.is_in_progress(run) || task.stays_open() {
             return false;
         }
         let Some(judgements) = self.judge_until_failure(task).await else { return false };

@@ -91,7 +91,8 @@ impl Session {
     /// Whether the current task seems done, and only the judge can tell.
     pub(super) fn awaits_judge(&self, present: &[Judgement]) -> bool {
         let run = &self.inner.run;
-        let seems_done = !self.task().is_in_progress(run) && present.iter().all(|judged| judged.passed);
+        let can_end = !self.task().is_in_progress(run) && !self.task().stays_open();
+        let seems_done = can_end && present.iter().all(|judged| judged.passed);
         seems_done && self.is_simulated() && needs_look_ahead(run, self.task(), present)
     }
 

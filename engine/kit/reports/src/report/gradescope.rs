@@ -1,12 +1,13 @@
 //! Results for Gradescope. Its autograder reads them from /autograder/results/results.json.
 
-use labkit_text::{Language, text};
+use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::class::{ClassReport, GradedSubmission, Outcome};
 use super::types::{CheckReport, Verdict};
+use crate::withheld_checks::WithheldChecks;
 
 /// The width at which the finding of a check is wrapped.
 const OUTPUT_COLUMNS: usize = 100;
@@ -22,6 +23,13 @@ pub enum Visibility {
     AfterDueDate,
     AfterPublished,
     Hidden,
+}
+
+impl Visibility {
+    /// When a hidden check is shown, if the others have this visibility.
+    fn of_withheld(self) -> Visibility {
+        if self == Visibility::Hidden { Visibility::Hidden } else { Visibility::AfterPublished }
+    }
 }
 
 /// The content of `results.json`.
@@ -102,8 +110,25 @@ impl GradedSubmission {
                 status: if check.verdict == Verdict::Passed { Status::Passed } else { Status::Failed },
                 output: test_output(check, language),
                 output_format: PLAIN_TEXT,
-                visibility,
+                visibility: if check.withheld { visibility.of_withheld() } else { visibility },
             });
+        }
+        let mut output = self.gradescope_output(language);
+        if let Some(notice) = self.notice_of_withheld() {
+            // A warning or a decision can quote a hidden check or the total, so these wait with the checks.
+            let notes = std::mem::replace(&mut output, notice.in_language(language));
+            if !notes.is_empty() {
+                tests.push(Test {
+                    number: (tests.len() + 1).to_string(),
+                    name: text!("Notes").in_language(language),
+                    score: 0,
+                    max_score: 0,
+                    status: Status::Passed,
+                    output: notes,
+                    output_format: PLAIN_TEXT,
+                    visibility: visibility.of_withheld(),
+                });
+            }
         }
         let replay = ReplayData {
             seed: self.seed,
@@ -112,7 +137,7 @@ impl GradedSubmission {
             made_with: &self.made_with,
         };
         let results = Results {
-            output: &self.gradescope_output(language),
+            output: &output,
             output_format: PLAIN_TEXT,
             visibility: if self.outcome == Outcome::Graded { visibility } else { Visibility::Visible },
             stdout_visibility: Visibility::Hidden,
@@ -120,6 +145,19 @@ impl GradedSubmission {
             grade: self.earned_points().map(|score| Grade { score, tests }),
         };
         results.to_value()
+    }
+
+    /// Returns the text above the tests if the replay has evaluated hidden checks.
+    fn notice_of_withheld(&self) -> Option<Text> {
+        if !matches!(self.outcome, Outcome::Graded | Outcome::EngineBug) {
+            return None;
+        }
+        let checks = self.checks().filter(|(_, check)| check.withheld);
+        let withheld: Option<WithheldChecks> =
+            checks.map(|(_, check)| WithheldChecks::one(check.points_max)).sum();
+        let mut notices = if self.is_pending() { self.notices() } else { Vec::new() };
+        notices.push(withheld?.notice());
+        Some(Text::joined(&notices, "\n"))
     }
 
     /// Returns the text above the tests: why there is no grade, and the warnings.
@@ -226,6 +264,19 @@ mod tests {
         let graded = &results["김민수, \"민수\""];
         assert_eq!([&graded["visibility"], &graded["tests"][0]["visibility"]], ["after_due_date"; 2]);
         assert_eq!(results["x"]["visibility"], "visible");
+    }
+
+    #[test]
+    fn a_hidden_check_and_the_warnings_wait_for_the_publication() {
+        let mut graded = class().submissions.remove(0);
+        graded.tasks[0].checks[1].withheld = true;
+        graded.warnings.push(Text::plain("about the hidden check"));
+        let results = graded.to_gradescope(Language::En, Visibility::Visible);
+        assert_eq!(results["output"], "Grading adds 1 hidden check, worth 2 points.");
+        let tests = results["tests"].as_array().unwrap();
+        let visibilities = Vec::from_iter(tests.iter().map(|test| &test["visibility"]));
+        assert_eq!(visibilities, ["visible", "after_published", "after_published"]);
+        assert!(tests[2]["output"].as_str().unwrap().contains("about the hidden check"));
     }
 
     #[test]

@@ -8,6 +8,7 @@ use labkit_work::Release;
 
 use super::class::{ClassReport, GradedSubmission, Outcome};
 use super::types::{CheckReport, Report, Verdict};
+use crate::withheld_checks::WithheldChecks;
 
 const XML_DECLARATION: &str = r#"<?xml version="1.0" encoding="UTF-8"?>"#;
 
@@ -33,7 +34,9 @@ impl Report {
         for bug in &self.bugs {
             out.push_str(&error_case(&self.lab, "engine", bug));
         }
-        out.push_str(&system_out(self.all_warnings().iter().map(|warning| warning.en.as_str())));
+        let mut notes = self.all_warnings();
+        notes.extend(self.withheld_checks.map(WithheldChecks::notice));
+        out.push_str(&system_out(notes.iter().map(|note| note.en.as_str())));
         out.push_str("</testsuite>\n");
         out
     }

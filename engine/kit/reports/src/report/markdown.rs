@@ -13,6 +13,9 @@ impl Report {
         let mut out = self.markdown_header(language);
         out += &self.markdown_of_warnings(language);
         out += &self.markdown_of_checks(language);
+        if let Some(withheld) = self.withheld_checks {
+            out += &format!("\n{}\n", withheld.notice().for_language(language));
+        }
         for (task, check) in self.checks().filter(|(_, check)| !check.verdict.is_good()) {
             out += &markdown_of_failure(task, check, language);
         }
@@ -21,7 +24,7 @@ impl Report {
             out += &format!("\n## {}\n\n", bugs_heading().for_language(language));
             out.extend(self.bugs.iter().map(|bug| format!("- {}\n", code(bug))));
         }
-        if self.passed() {
+        if self.passed() && self.withheld_checks.is_none() {
             out += &format!("\n{}\n", text!("All checks passed.").for_language(language));
         }
         out

@@ -32,6 +32,9 @@ impl Report {
         let points = text!("points").in_language(language);
         page.line(0, "");
         page.line(0, &format!("{}/{} {points}", self.points, self.points_max));
+        if let Some(withheld) = self.withheld_checks {
+            page.write_after_label(String::new(), withheld.notice().for_language(language));
+        }
         page.text
     }
 }

@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use super::divergence::Divergence;
 use crate::finding::Finding;
+use crate::withheld_checks::WithheldChecks;
 
 /// The result of grading a submission, or the current state of a live lab.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -23,6 +24,9 @@ pub struct Report {
     pub submission: String,
     pub points: u32,
     pub points_max: u32,
+    /// The checks that the students' copy of the lab lacks. They are not a part of `points_max`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub withheld_checks: Option<WithheldChecks>,
     pub tasks: Vec<TaskReport>,
     pub steps: Vec<StepReport>,
     pub faults: Vec<FaultReport>,
@@ -137,6 +141,9 @@ pub struct CheckReport {
     /// For a written answer, the points that the instructor can award in the gradebook.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub instructor_points: Option<u32>,
+    /// Whether students must not see the check before their grades are released.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub withheld: bool,
     pub verdict: Verdict,
     /// Why the check has not passed. It is empty if it has.
     #[serde(default, skip_serializing_if = "Finding::is_empty")]

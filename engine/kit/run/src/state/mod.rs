@@ -33,6 +33,7 @@ use labkit_api::UserInfo;
 use labkit_cluster::client::Client;
 use labkit_cluster::{Cluster, CommandOutput, Gaps};
 use labkit_notation::objects::ObjectRef;
+use labkit_notation::submitted_files::{SubmittedFile, SubmittedFiles};
 use labkit_reports::clients::{ETCDCTL, GRADER};
 use labkit_reports::report::{CheckReport, Divergence, StepReport};
 use labkit_sim::{Component, RecordId};
@@ -112,6 +113,7 @@ struct State {
     observed: BTreeMap<String, Value>,
     /// In the replay of a live lab: the version of that lab.
     played_version: Option<String>,
+    submitted_files: SubmittedFiles,
     /// The checks of finished tasks that have not passed, by `task/check`.
     failed_checks: BTreeMap<String, FailedCheck>,
     /// The records during which Raft messages were held.
@@ -442,6 +444,15 @@ impl Run {
         let mut state = self.state.lock();
         state.observed = observed;
         state.played_version = played_version;
+    }
+
+    pub fn set_submitted_files(&self, files: SubmittedFiles) {
+        self.state.lock().submitted_files = files;
+    }
+
+    /// Returns `None` if the work has not come with files, as in a live lab.
+    pub fn submitted_file(&self, path: &str) -> Option<SubmittedFile> {
+        self.state.lock().submitted_files.get(path).cloned()
     }
 
     /// Whether this run replays a live lab with its random seed and times.

@@ -38,6 +38,31 @@ fn the_most_points_after_penalties_count() {
     check(Lab::new(), "4", "6", (5.0, None));
 }
 
+/// Returns the grade and the number of replays, if a hidden check awards 10 points for an odd number of steps.
+fn grade_with_hidden_check(in_time: &str, late: &str) -> (f64, usize) {
+    let share = half_after(10);
+    let policy = Policy { points_withheld: 10, ..policy(&share) };
+    let replay =
+        |snapshot: &Snapshot| Replay::Points(snapshot.points() + 10 * (snapshot.steps.len() as u32 % 2));
+    let (decision, replays) = grade_with(&server(Lab::new(), in_time, late), &policy, replay);
+    let decision = decision.unwrap();
+    assert_eq!(decision.unconfirmed, None);
+    (decision.counted.unwrap().value(), replays)
+}
+
+#[test]
+fn hidden_checks_judge_the_last_version_with_the_highest_claim() {
+    assert_eq!(grade_with_hidden_check("5 5 0", ""), (20.0, 1));
+    assert_eq!(grade_with_hidden_check("10 0 0 0 0 0", ""), (10.0, 1));
+}
+
+#[test]
+fn practice_and_late_work_cannot_cost_the_points_of_hidden_checks() {
+    assert_eq!(grade_with_hidden_check("8 -7 reset 5 5", "").0, 18.0);
+    assert_eq!(grade_with_hidden_check("2 -1", "4 5").0, 12.0);
+    assert_eq!(grade_with_hidden_check("1 1", "8 -9").0, 10.0);
+}
+
 #[test]
 fn in_an_exam_the_last_work_in_time_counts() {
     check(Lab::exam(), "9 -2", "-7", (7.0, Some(9)));

@@ -163,7 +163,7 @@ pub struct ExportedSubmission {
     /// Says that the submission has earlier work instead of the current state, or why it does not.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub earlier_work: Option<Text>,
-    /// Why grading may give fewer points.
+    /// Why grading may give other points.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub points_caveat: Option<Text>,
     /// Checks that get fewer points in grading than in the running lab.

@@ -160,6 +160,9 @@ pub struct TaskView {
     pub begun: bool,
     pub state: TaskState,
     pub checks: Vec<CheckView>,
+    /// Says how many hidden checks the task has. Such a task stays open until the student leaves it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub withheld_notice: Option<Text>,
     /// Set once all checks pass.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Text>,
@@ -184,6 +187,11 @@ impl TaskView {
     /// Whether all checks pass. Wrong answers may still have cost points.
     pub fn is_solved(&self) -> bool {
         self.checks.iter().all(|check| check.verdict.is_good())
+    }
+
+    /// Whether only hidden checks may still fail.
+    pub fn passes_visible_checks(&self) -> bool {
+        self.withheld_notice.is_some() && self.is_solved()
     }
 
     /// Returns the points of the task and their maximum.

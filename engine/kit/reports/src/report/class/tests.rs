@@ -20,6 +20,7 @@ pub(in crate::report) fn class() -> ClassReport {
         points,
         points_max: 2,
         instructor_points: None,
+        withheld: false,
         verdict,
         finding: crate::finding::Finding::about(
             "",

@@ -27,7 +27,17 @@ setup:
 tasks:
   - id: work
     title: Work
+    hints: [{afterFailed: "@hidden-id@", en: "@hidden-hint@"}]
+    usualNames: {spare: "@usual-name-of-hidden-check@"}
     checks:
       - {id: there, title: It is there, points: 4, has: configmap/c}  # @check-comment@
       - {id: script, title: The script passes, points: 1, script: {file: verify.sh}}
       - {id: word, title: The word, points: 5, answer: {equals: "'@solution-constant-answer@'"}}
+      - id: "@hidden-id@"
+        points: 3
+        withheld: true
+        says: ["@hidden-sentence@"]
+        of: configmap/c
+        any: [{has: {fields: {data: {taste: "@hidden-value@"}}}}, {has: {fields: {data: {taste: sweet}}}}]
+      - {id: alias, points: 0, withheld: true, some: {spare: configmap}, has: {fields: {data: {}}}}
+      - {id: stress, points: 1, withheld: true, script: {file: stress.sh}}

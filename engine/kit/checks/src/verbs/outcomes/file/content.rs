@@ -16,6 +16,8 @@ const TOO_LARGE: i32 = 5;
 pub(super) enum Content {
     Missing,
     Directory,
+    /// Only in a submission. In a cluster, links are followed.
+    Link,
     Unreadable,
     TooLarge,
     Binary,
@@ -51,6 +53,7 @@ impl Content {
         match self {
             Content::Missing => Datum::Nothing,
             Content::Directory => text!("a directory").into(),
+            Content::Link => text!("a symbolic link").into(),
             Content::Unreadable => text!("a file that cannot be read").into(),
             Content::TooLarge => text!("a file of more than 1 MiB").into(),
             Content::Binary => text!("binary data").into(),

@@ -1,11 +1,13 @@
-//! `file`: a file on a node or in a container exists, and has some content.
+//! `file`: a file on a node, in a container or in the submission exists, and has some content.
 //!
 //! - `content`: reads the file. `lines`, `certificate`, `manifests`: the conditions on what it holds.
+//! - `submitted`: a file of the submission.
 
 mod certificate;
 mod content;
 mod lines;
 mod manifests;
+mod submitted;
 
 use std::sync::Arc;
 
@@ -35,10 +37,10 @@ use crate::verbs::text_match::TextMatch;
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct FileCheck {
     /// The node or the container that has the file. With several pods, the check must hold in each one that runs.
-    #[serde(rename = "in")]
-    pub place: PodOrNode,
-    /// The absolute path.
-    #[schemars(regex(pattern = "^/"))]
+    /// Without it, the file is in the folder or the ZIP file that the student submits.
+    #[serde(default, rename = "in", skip_serializing_if = "Option::is_none")]
+    pub place: Option<PodOrNode>,
+    /// The absolute path. Without `in`, the path from the top of the submission, such as README.md.
     pub path: String,
     /// The file must not exist.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -69,34 +71,39 @@ struct Files {
 
 impl CheckVerb for FileCheck {
     fn is_portable(&self) -> bool {
-        self.place.node.is_none()
+        self.place.as_ref().is_none_or(|place| place.node.is_none())
     }
 
     fn input(&self) -> Input {
-        Input::Containers
+        if self.place.is_some() { Input::Containers } else { Input::State }
     }
 
     fn sort(&self) -> Sort {
         Sort::State
     }
 
+    fn changes_only_with_steps(&self) -> bool {
+        self.place.is_none()
+    }
+
     fn needed(&self) -> Vec<ObjectRef> {
-        vec![self.place.selector()]
+        self.selectors()
     }
 
     fn is_outcome(&self) -> bool {
-        true
+        self.place.is_some()
     }
 
     fn selectors(&self) -> Vec<ObjectRef> {
-        vec![self.place.selector()]
+        self.place.iter().map(PodOrNode::selector).collect()
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {
-        self.place.selector().names(manifest).then(String::new)
+        self.place.as_ref()?.selector().names(manifest).then(String::new)
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        let Some(place) = &self.place else { return Box::pin(async { submitted::evaluate(self, run) }) };
         let read = move |host: &PreviewHost| {
             let host = host.clone();
             async move {
@@ -113,11 +120,18 @@ impl CheckVerb for FileCheck {
             let problem = (!facts.is_empty()).then(|| self.finding(place, &files.content, facts));
             CheckResult::of_outcome(Ok(problem))
         };
-        Box::pin(self.place.judge_each(run, read, judge))
+        Box::pin(place.judge_each(run, read, judge))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
-        self.place.validate(&format!("{at}/in"), validator);
+        if let Some(place) = &self.place {
+            place.validate(&format!("{at}/in"), validator);
+            if !self.path.starts_with('/') {
+                validator.report(&format!("{at}/path"), text!("with `in`, the path must be absolute"));
+            }
+        } else {
+            submitted::validate(self, at, validator);
+        }
         if self.absent
             && let Some(field) = self.first_condition()
         {
@@ -151,7 +165,7 @@ impl FileCheck {
         match &files.content {
             Content::Missing if self.absent => Vec::new(),
             _ if self.absent => whole(Datum::Nothing),
-            Content::Missing | Content::Directory => whole(text!("a file").into()),
+            Content::Missing | Content::Directory | Content::Link => whole(text!("a file").into()),
             _ if self.first_condition().is_none() => Vec::new(),
             Content::Text(text) => self.unmet_by_text(text, files.authority.as_ref(), now),
             Content::Unreadable | Content::TooLarge | Content::Binary => whole(text!("a text file").into()),

@@ -1,0 +1,1 @@
+true @script-of-hidden-check@
