@@ -1,5 +1,7 @@
 //! Tests homework with hidden checks, from the handout to the grade. `exits` looks for leaks.
 
+use serde_json::Value;
+
 use crate::class::row;
 use crate::home::Home;
 
@@ -32,6 +34,15 @@ fn home_with_handout() -> Home {
     home
 }
 
+#[track_caller]
+fn assert_is_final(graded: &Value, points: u32) {
+    assert_eq!(graded["points"], points, "{graded:#}");
+    assert!(
+        ["questions", "warnings", "divergence"].iter().all(|field| graded[field].is_null()),
+        "{graded:#}"
+    );
+}
+
 #[test]
 fn a_repository_tests_itself_with_the_handout_and_is_graded_with_all_checks() {
     let home = home_with_handout();
@@ -59,11 +70,29 @@ fn work_in_the_handout_gets_a_final_grade_even_after_a_hidden_check_has_changed(
     home.write("labs/cafe/lab.yaml", home.read("labs/cafe/lab.yaml").replace("prices", "drinks"));
     let class = home.json(&["grade", "cafe", "class"]);
     for (student, points) in [("early", 3), ("whole", 5)] {
-        let graded = row(&class, student);
-        assert_eq!(graded["points"], points, "{graded:#}");
-        assert!(
-            ["questions", "warnings", "divergence"].iter().all(|field| graded[field].is_null()),
-            "{graded:#}"
-        );
+        assert_is_final(row(&class, student), points);
+    }
+}
+
+#[test]
+#[cfg(feature = "book")]
+fn a_class_grades_the_last_of_the_versions_with_the_same_visible_points() {
+    use crate::join::{Server, join};
+
+    let home = home_with_handout();
+    let server = Server::start(&home, "127.0.0.1:0");
+    let guesses = "kubectl create configmap prices; kubectl delete configmap prices";
+    for (student, later) in [("kim", "kubectl create configmap prices"), ("lee", guesses)] {
+        let laptop = Home::new();
+        join(&laptop, &server, student);
+        for line in ["kubectl create configmap menu", later] {
+            laptop.run_in("t", &["shell", "cafe", "-c", &format!("{line}; labkit stop")]).exits_with(0);
+        }
+    }
+    drop(server);
+    home.run(&["grade", "--all", "class", "--out", "grades"]).exits_with(0);
+    let class = serde_json::from_str(&home.read("grades/cafe/summary.json")).unwrap();
+    for (student, points) in [("kim", 5), ("lee", 3)] {
+        assert_is_final(row(&class, student), points);
     }
 }

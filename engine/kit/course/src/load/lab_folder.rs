@@ -1,5 +1,6 @@
 //! A loaded lab, and the forms of it that runs, pages and saved work need.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -192,6 +193,17 @@ impl LabFolder {
         let first_sample = variants::samples(&self.lab.variants).remove(0);
         let lab: Lab = earlier::deserialize(with_variants(&document, &first_sample)).ok()?;
         Some(lab.completed(&document, &first_sample, &first_sample, &self.readme))
+    }
+
+    /// Returns the lab with only the checks that students get. It has the same version.
+    pub fn without_withheld_checks(&self) -> Cow<'_, LabFolder> {
+        if !self.lab.checks().any(|check| check.withheld) {
+            return Cow::Borrowed(self);
+        }
+        let mut document = self.document.clone();
+        Lab::withhold_checks(&mut document);
+        let lab = self.edited_lab(Lab::withhold_checks).expect("no other part of a lab needs a hidden check");
+        Cow::Owned(LabFolder { lab, document, ..self.clone() })
     }
 
     /// The lab for the book, which turns the mentions of other labs into links.

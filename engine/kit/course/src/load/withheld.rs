@@ -1,6 +1,5 @@
 //! Hidden checks: removes them from a lab for students, and refuses a lab that would not work without them.
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use labkit_api::json::list;
@@ -11,22 +10,8 @@ use labkit_run::{Validator, exclusive_fields};
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::LabFolder;
 use super::edits::{items, remove};
 use crate::lab::Lab;
-
-impl LabFolder {
-    /// Returns the lab with only the checks that students get. It has the same version.
-    pub fn without_withheld_checks(&self) -> Cow<'_, LabFolder> {
-        if !self.lab.checks().any(|check| check.withheld) {
-            return Cow::Borrowed(self);
-        }
-        let mut document = self.document.clone();
-        Lab::withhold_checks(&mut document);
-        let lab = self.edited_lab(Lab::withhold_checks).expect("no other part of a lab needs a hidden check");
-        Cow::Owned(LabFolder { lab, document, ..self.clone() })
-    }
-}
 
 impl Lab {
     /// Replaces the hidden checks in the content of `lab.yaml` by their number and their points. Their hints and the usual
