@@ -78,13 +78,35 @@ fn two_decisions_grade_the_class_and_become_checks_and_examples() {
 fn a_contradiction_shows_both_submissions_and_one_action_accepts_the_draft() {
     let home = class();
     let drafted = home.read("menu/lab.yaml");
-    at_desk(&home, "s dear\nr\ns free\nw 2\ns same\nw\nu\na\n").out_has(&[
+    home.write("class/twin/menu.yaml", MODEL.replace('4', "9"));
+    at_desk(&home, "s dear\nr\ns twin\nw 1\ns same\nw\nu\na\n").out_has(&[
         "dear\n  menu.yaml",
         "This contradicts your decision about dear",
         "labkit sees no difference between this submission and a right one",
     ]);
-    assert_eq!(points(&home), ["both 1", "dear 1", "free 1", "name 1", "same 1"]);
+    assert_eq!(points(&home), ["both 1", "dear 1", "free 1", "name 1", "same 1", "twin 1"]);
     assert_eq!(home.read("menu/lab.yaml"), drafted);
+}
+
+#[test]
+fn one_value_can_be_an_exception_to_an_earlier_decision() {
+    let home = class();
+    home.write("class/low/menu.yaml", MODEL.replace('4', "3"));
+    let drafted = home.read("menu/lab.yaml");
+    at_desk(&home, "s dear\nr\ns free\nw 2\ns both\nr\n").out_has(&[
+        "Others have \"0\" (free), \"3\" (low)",
+        "New check: ConfigMap has data.tea: 4, or anything else but 0",
+    ]);
+    assert_eq!(points(&home), ["both 2", "dear 2", "free 1", "low 2", "name 2", "same 2"]);
+    at_desk(&home, "u\nu\nu\n");
+    assert_eq!(home.read("menu/lab.yaml"), drafted);
+
+    at_desk(&home, "s dear\nw 1\ns low\nr\ns both\nr\n")
+        .out_has(&["Changed check: ConfigMap has data.tea: 4, or 3"]);
+    assert_eq!(points(&home), ["both 2", "dear 1", "free 1", "low 2", "name 2", "same 2"]);
+    home.run(&["lint", "menu"]).exits_with(0);
+    at_desk(&home, "u\nu\n");
+    assert_eq!(points(&home)[3], "low 1");
 }
 
 #[test]

@@ -7,6 +7,7 @@ use serde_json::{Map, Value, json};
 
 use crate::course::Course;
 use crate::drills::{Cause, DrillExam};
+use crate::facts::Facts;
 use crate::lab::Lab;
 use crate::policy::GradingPolicy;
 use crate::submission::Submission;
@@ -42,6 +43,10 @@ pub(crate) fn course() -> Value {
 
 pub(crate) fn drill_exam() -> Value {
     of::<DrillExam>("drill-exam")
+}
+
+pub(crate) fn facts() -> Value {
+    of::<Facts>("facts")
 }
 
 pub(crate) fn images() -> Value {

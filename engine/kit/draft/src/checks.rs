@@ -28,8 +28,8 @@ pub(crate) fn facts(task: SolvedTask<'_>, required: &[Goal], optional: &[Goal]) 
     Facts {
         task: task.bench.tasks[task.index].id.clone(),
         drafted: required.iter().map(|goal| goal.id.clone()).collect(),
-        decisions: Vec::new(),
         facts: required.iter().chain(optional).map(fact).collect(),
+        ..Facts::default()
     }
 }
 

@@ -1,13 +1,21 @@
 //! `facts.yaml`: what the solution of a drafted assignment does beyond its checks, and what the instructor has decided about
-//! that. Students do not get this file.
+//! that. Students do not get this file. `exceptions`: decisions about single values.
 
+mod exceptions;
+
+use std::collections::BTreeMap;
 use std::iter::successors;
 
 use labkit_api::json::Json;
 use labkit_notation::document::{to_compact_yaml, to_flow_yaml};
+use labkit_sim::seed::fnv1a;
 use labkit_text::{Language, text};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+
+use crate::lab::ApiVersion;
+pub use exceptions::Exception;
 
 pub const FACTS_FILE: &str = "facts.yaml";
 
@@ -17,9 +25,17 @@ pub const PART_OF: &str = "partOf";
 /// Ends a chain of parts, which an edit can turn into a circle.
 const DEPTH_MAX: usize = 8;
 
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum FactsKind {
+    #[default]
+    Facts,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Facts {
+    pub api_version: ApiVersion,
+    pub kind: FactsKind,
     /// The task that they belong to.
     pub task: String,
     /// The checks that `lab.yaml` has without a decision, and that labkit asks about.
@@ -31,7 +47,7 @@ pub struct Facts {
 }
 
 /// What the instructor has said about the differences of one submission. They are named by the ids of checks and facts.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Decision {
     /// The folder of the lab that has the submission, such as `right/example-1`.
@@ -40,6 +56,26 @@ pub struct Decision {
     pub mistakes: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<String>,
+    /// A hash of the submission's value for each of these. The value itself may name the student.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub values: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exceptions: Vec<Exception>,
+}
+
+impl Decision {
+    pub fn note_value(&mut self, id: &str, fields: &Value) {
+        self.values.insert(id.to_owned(), hash_of(fields));
+    }
+
+    /// Whether the submission had this value. Nothing tells two differences apart if it had none.
+    pub fn may_have_value(&self, id: &str, fields: &Value) -> bool {
+        self.values.get(id).is_none_or(|hash| *hash == hash_of(fields))
+    }
+}
+
+fn hash_of(fields: &Value) -> String {
+    format!("{:x}", fnv1a(fields.to_string().as_bytes()))
 }
 
 /// What a difference means for a grade.
@@ -85,6 +121,39 @@ impl Facts {
         })
     }
 
+    /// Returns the decision about exactly this value of a fact, if there is one.
+    pub fn ruling_of_value(&self, id: &str, fields: &Value) -> Option<Ruling<'_>> {
+        self.decisions.iter().find_map(|decision| {
+            let exception =
+                decision.exceptions.iter().find(|value| value.of == id && value.fields == *fields)?;
+            Some(if exception.is_right {
+                Ruling::Accepted(decision)
+            } else {
+                Ruling::Mistake(Some(decision))
+            })
+        })
+    }
+
+    /// The exceptions that change the check of a fact: the right values of a required one, or the wrong values of a free one.
+    pub fn exceptions_of(&self, id: &str) -> Vec<&Exception> {
+        let is_required = self.requires(id);
+        let all = self.decisions.iter().flat_map(|decision| &decision.exceptions);
+        all.filter(|value| value.of == id && value.is_right == is_required).collect()
+    }
+
+    /// Returns the check that the decisions make of a fact.
+    pub fn check_of(&self, id: &str) -> Option<Value> {
+        let fact = self.find(id)?;
+        let mut check = match (self.requires(id), &self.exceptions_of(id)[..]) {
+            (true, []) => fact.clone(),
+            (true, values) => exceptions::allowing(fact, values),
+            (false, []) => return None,
+            (false, values) => exceptions::forbidding(fact, values),
+        };
+        check.remove(PART_OF);
+        Some(check)
+    }
+
     /// Whether the decisions want a check in `lab.yaml`.
     pub fn requires(&self, id: &str) -> bool {
         match self.ruling(id, false) {
@@ -114,9 +183,9 @@ impl Facts {
         );
         let mut yaml: String =
             purpose.in_language(language).lines().map(|line| format!("# {line}\n")).collect();
-        yaml += &to_compact_yaml(
-            &json!({"task": self.task, "drafted": self.drafted, "decisions": self.decisions}),
-        );
+        let mut head = json!(self);
+        head.as_object_mut().expect("a struct is a mapping").shift_remove("facts");
+        yaml += &to_compact_yaml(&head);
         yaml += if self.facts.is_empty() { "facts: []\n" } else { "facts:\n" };
         yaml.extend(self.facts.iter().map(|fact| format!("  - {}\n", to_flow_yaml(fact))));
         yaml
@@ -143,13 +212,24 @@ mod tests {
 
     fn decision(example: &str, mistakes: &[&str], accepted: &[&str]) -> Decision {
         let ids = |ids: &[&str]| ids.iter().map(|id| (*id).to_owned()).collect();
-        Decision { example: example.to_owned(), mistakes: ids(mistakes), accepted: ids(accepted) }
+        Decision {
+            example: example.to_owned(),
+            mistakes: ids(mistakes),
+            accepted: ids(accepted),
+            ..Decision::default()
+        }
     }
 
     fn facts(decisions: Vec<Decision>) -> Facts {
         let facts =
             vec![json!({"id": "probe"}), json!({"id": "path", PART_OF: "probe"}), json!({"id": "image"})];
-        Facts { task: "work".to_owned(), drafted: vec!["probe".to_owned()], decisions, facts }
+        Facts {
+            task: "work".to_owned(),
+            drafted: vec!["probe".to_owned()],
+            decisions,
+            facts,
+            ..Facts::default()
+        }
     }
 
     #[test]
@@ -166,6 +246,35 @@ mod tests {
         assert!(!facts.requires("probe"));
         let stricter = decision("wrong/b", &["path"], &[]);
         assert_eq!(facts.contradiction(&stricter), Some((&facts.decisions[0], "path")));
+    }
+
+    #[test]
+    fn exceptions_widen_a_required_fact_and_narrow_a_free_one() {
+        let size = |size: Value| json!({"spec": {"size": size}});
+        let with_values = |general: Decision| {
+            let exception = |(value, is_right): (u8, bool)| Exception {
+                of: "size".to_owned(),
+                is_right,
+                fields: size(json!(value)),
+                shown: value.to_string(),
+            };
+            let exceptions = [(2, true), (3, false), (4, false)].map(exception).into();
+            let fact = json!({"id": "size", "title": "It has size: 1", "has": {"fields": size(json!(1))}});
+            let decisions = vec![general, Decision { exceptions, ..Decision::default() }];
+            let check = Facts { facts: vec![fact], decisions, ..Facts::default() }.check_of("size").unwrap();
+            (check["title"].text().to_owned(), check["has"]["fields"].clone())
+        };
+        assert_eq!(
+            with_values(decision("wrong/a", &["size"], &[])),
+            ("It has size: 1, or 2".to_owned(), size(json!({"$oneOf": [1, 2]})))
+        );
+        assert_eq!(
+            with_values(decision("right/a", &[], &["size"])),
+            (
+                "It has size: 1, or anything else but 3, 4".to_owned(),
+                size(json!({"$not": {"$oneOf": [3, 4]}}))
+            )
+        );
     }
 
     #[test]

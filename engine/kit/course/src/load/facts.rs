@@ -5,6 +5,7 @@ use std::io::ErrorKind;
 use labkit_api::json::Json;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::{Document, Part};
+use labkit_notation::schema::SchemaValidator;
 use labkit_text::text;
 use serde_json::Value;
 
@@ -12,6 +13,7 @@ use super::LabFolder;
 use super::edits::items;
 use crate::facts::{FACTS_FILE, Facts, PART_OF};
 use crate::lab::Lab;
+use crate::schema;
 use crate::source::{Files, join};
 
 /// The time that pods get to start before the facts are tried. Until then, each change would choose all aliases again.
@@ -29,8 +31,12 @@ pub(super) fn load(files: &dyn Files, folder: &str, lab: &Lab) -> Result<Option<
     let document = Document::parse(&path, &Document::text(&path, &bytes).map_err(|problem| vec![problem])?)?;
     // An earlier lab can have a manifest or a handed-out file of this name.
     let value = document.value();
-    if value.get("drafted").is_none() {
+    if value["kind"] != "Facts" {
         return Ok(None);
+    }
+    let problems = SchemaValidator::new(schema::facts).check(&document, &value);
+    if !problems.is_empty() {
+        return Err(problems);
     }
     let facts: Facts = serde_json::from_value(value)
         .map_err(|error| vec![document.problem("", Part::Value, error.to_string())])?;

@@ -1,7 +1,7 @@
 //! Makes a decision about a submission, or takes one back.
 
-use labkit_course::{Decision, Facts, PART_OF, Ruling};
-use labkit_reports::report::Deviation;
+use labkit_course::{Decision, Exception, Facts, PART_OF, Ruling};
+use labkit_reports::report::{Deviation, OwnValue};
 use labkit_text::{Text, text};
 
 use super::{Desk, lab_files};
@@ -47,12 +47,20 @@ impl Desk {
         let group = if mistakes.is_empty() { "right" } else { "wrong" };
         let mut decision = Decision { example: self.free_example(group), ..Decision::default() };
         for deviation in &work.deviations {
-            if mistakes.contains(&deviation.id) {
-                decision.mistakes.push(deviation.id.clone());
-                deviation.new_fact.iter().for_each(|fact| facts.define(fact.clone()));
-            } else {
+            let is_right = !mistakes.contains(&deviation.id);
+            if let Some(exception) = self.exception(deviation, is_right)? {
+                decision.exceptions.push(exception);
+                continue;
+            }
+            if let Some(value) = &deviation.value {
+                decision.note_value(&deviation.id, &value.fields);
+            }
+            if is_right {
                 decision.accepted.push(self.widest_acceptance(deviation).to_owned());
                 decision.accepted.extend(deviation.consequences.iter().cloned());
+            } else {
+                decision.mistakes.push(deviation.id.clone());
+                deviation.new_fact.iter().for_each(|fact| facts.define(fact.clone()));
             }
         }
         if let Some((earlier, id)) = facts.contradiction(&decision) {
@@ -66,6 +74,41 @@ impl Desk {
         let changes = self.store(facts, None).map_err(Refusal::Other)?;
         self.new_examples.insert(example, student.to_owned());
         Ok(changes)
+    }
+
+    /// Returns the exception that a verdict on a difference needs, so that the field's other values keep their verdicts.
+    fn exception(&self, deviation: &Deviation, is_right: bool) -> Result<Option<Exception>, Refusal> {
+        let Deviation { id, value: Some(OwnValue { fields, shown }), .. } = deviation else {
+            return Ok(None);
+        };
+        let exception = || {
+            let shown = shown.clone().unwrap_or_else(|| text!("nothing").in_language(self.language));
+            Some(Exception { of: id.clone(), is_right, fields: fields.clone(), shown })
+        };
+        let contradiction = |earlier: &Decision| Refusal::Contradiction {
+            example: earlier.example.clone(),
+            difference: self.title_of(id),
+        };
+        let of_value = self.facts.ruling_of_value(id, fields);
+        match (self.ruling(deviation), is_right) {
+            (Ruling::Accepted(earlier), false) | (Ruling::Mistake(Some(earlier)), true) => {
+                let is_same = |decision: &&Decision| {
+                    decision.values.contains_key(id) && decision.may_have_value(id, fields)
+                };
+                if of_value.is_some() || earlier.may_have_value(id, fields) {
+                    return Err(contradiction(earlier));
+                }
+                self.facts
+                    .decisions
+                    .iter()
+                    .find(is_same)
+                    .map_or_else(|| Ok(exception()), |same| Err(contradiction(same)))
+            }
+            // Another value does not make a drafted check pointless, as a missing one does.
+            (Ruling::Open, true) if self.facts.requires(id) && shown.is_some() => Ok(exception()),
+            _ if of_value.is_some() => Ok(exception()),
+            _ => Ok(None),
+        }
     }
 
     /// Accepting an added field accepts it in all objects, unless it is a mistake in one.
@@ -94,18 +137,27 @@ impl Desk {
     fn store(&mut self, facts: Facts, obsolete_example: Option<&str>) -> Result<Vec<Text>, Text> {
         let stored = lab_files::store(&self.folder, &self.facts, facts, obsolete_example, self.language)?;
         let earlier = std::mem::replace(&mut self.checks, stored.checks);
-        self.facts = stored.facts;
+        let earlier_facts = std::mem::replace(&mut self.facts, stored.facts);
+        let is_changed =
+            |id: &&String| earlier.contains(id) && earlier_facts.check_of(id) != self.facts.check_of(id);
+        let changed = self
+            .checks
+            .iter()
+            .filter(is_changed)
+            .map(|id| text!("Changed check: {title}", title = self.title_of(id)));
         let added = self.checks.iter().filter(|id| !earlier.contains(id));
         let removed = earlier.iter().filter(|id| !self.checks.contains(id));
         let added = added.map(|id| text!("New check: {title}", title = self.title_of(id)));
         Ok(added
+            .chain(changed)
             .chain(removed.map(|id| text!("No longer a check: {title}", title = self.title_of(id))))
             .collect())
     }
 
     fn title_of(&self, id: &str) -> Text {
         let mut deviations = self.class.iter().flat_map(|(_, work)| &work.deviations);
-        let of_fact = self.facts.find(id).and_then(|fact| serde_json::from_value(fact["title"].clone()).ok());
+        let fact = self.facts.check_of(id).or_else(|| self.facts.find(id).cloned());
+        let of_fact = fact.and_then(|fact| serde_json::from_value(fact["title"].clone()).ok());
         of_fact
             .or_else(|| Some(deviations.find(|deviation| deviation.id == id)?.title.clone()))
             .unwrap_or_else(|| Text::plain(id))

@@ -4,7 +4,7 @@
 use std::path::{Component, Path, PathBuf};
 
 use labkit_api::json::Json;
-use labkit_course::{Examples, FACTS_FILE, Facts, MemoryFiles, PART_OF, load_lab_with};
+use labkit_course::{Examples, FACTS_FILE, Facts, MemoryFiles, load_lab_with};
 use labkit_files::{Files, read_files, replace_files};
 use labkit_notation::document::decode;
 use labkit_text::{Language, Text, text};
@@ -69,6 +69,19 @@ fn wanted_checks(present: &[Value], earlier: &Facts, facts: &mut Facts) -> Resul
     let mut checks = Vec::new();
     for check in present {
         let id = check["id"].text();
+        let had_exceptions = !earlier.exceptions_of(id).is_empty();
+        if had_exceptions || !facts.exceptions_of(id).is_empty() {
+            // The exceptions apply to the check as the author has edited it.
+            if !had_exceptions {
+                facts.define(check.clone());
+            }
+            if earlier.check_of(id) == facts.check_of(id) {
+                checks.push(check.clone());
+            } else {
+                checks.extend(facts.check_of(id));
+            }
+            continue;
+        }
         let was_decided = earlier.ruling(id, false) != facts.ruling(id, false);
         if !was_decided || facts.requires(id) {
             checks.push(check.clone());
@@ -82,10 +95,8 @@ fn wanted_checks(present: &[Value], earlier: &Facts, facts: &mut Facts) -> Resul
     }
     for fact in &facts.facts {
         let id = fact["id"].text();
-        if facts.requires(id) && !earlier.requires(id) && checks.iter().all(|check| check["id"] != id) {
-            let mut check = fact.clone();
-            check.remove(PART_OF);
-            checks.push(check);
+        if earlier.check_of(id).is_none() && checks.iter().all(|check| check["id"] != id) {
+            checks.extend(facts.check_of(id));
         }
     }
     with_valid_order(checks).ok_or_else(|| text!("this decision would leave the lab without a check"))

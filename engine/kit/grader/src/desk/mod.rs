@@ -1,6 +1,6 @@
 //! The desk: the instructor decides about a few submissions of a drafted assignment, and each decision changes its checks.
 //!
-//! - `order`: which submission to ask about. `view`: what the desk shows, with the files of `listing`. `page`: its HTML.
+//! - `order`: which submission to ask about. `view`: what the desk shows, with `listing` and `other_values`. `page`: its HTML.
 //! - `decision`: what a decision covers. `lab_files` writes it into the lab, and `check_list` edits the checks in `lab.yaml`.
 //!
 //! Invariants: a decision covers all differences of its submission. It replays no other submission, because the results
@@ -11,6 +11,7 @@ mod decision;
 mod lab_files;
 mod listing;
 mod order;
+mod other_values;
 pub mod page;
 mod view;
 
@@ -61,6 +62,9 @@ impl Desk {
             .submissions
             .into_iter()
             .partition(|graded| graded.outcome == Outcome::Graded && !graded.is_outdated);
+        let mut class: Vec<(String, Work)> =
+            current.into_iter().filter_map(|graded| Some((graded.student, graded.work?))).collect();
+        other_values::add_to(&mut class);
         Ok(Desk {
             folder: folder.to_owned(),
             results,
@@ -73,7 +77,7 @@ impl Desk {
                 .iter()
                 .filter(|graded| graded.outcome.is_pending() || graded.is_outdated)
                 .count(),
-            class: current.into_iter().filter_map(|graded| Some((graded.student, graded.work?))).collect(),
+            class,
             new_examples: BTreeMap::new(),
         })
     }

@@ -58,7 +58,7 @@ pub(super) fn between(
             finding: Finding { places, ..Finding::about_object(&ObjectRef::of(own), vec![fact]) }.finished(),
             id,
             title,
-            consequences: Vec::new(),
+            ..Deviation::default()
         }
     };
     additions.iter().map(deviation).collect()

@@ -1,7 +1,8 @@
 //! Finds how a submission differs from the solution of a drafted assignment, by a replay with the lab's facts.
-//! `additions` finds the fields that only the submission has.
+//! `additions` finds the fields that only the submission has, and `own_value` its values in the other ones.
 
 mod additions;
+mod own_value;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +14,7 @@ use labkit_objects::Object;
 use labkit_objects::kinds::Pod;
 use labkit_replay::{GradeOptions, GradedRun, Grading, Keep, for_verdicts};
 use labkit_reports::report::{
-    CheckReport, Deviation, Doubt, Gains, Question, Reading, Report, Verdict, Work,
+    CheckReport, Deviation, Doubt, Gains, OwnValue, Question, Reading, Report, Verdict, Work,
 };
 use labkit_run::findings::pod_status;
 use labkit_text::{Text, text};
@@ -70,7 +71,8 @@ impl Model {
         };
         for check in failed.iter().filter(|check| is_check(&check.id) || !is_detail(&check.id)) {
             let CheckReport { id, title, finding, .. } = (*check).clone();
-            work.deviations.push(Deviation { id, title, finding, ..Deviation::default() });
+            let value = self.own_value(&id, &chosen, &objects);
+            work.deviations.push(Deviation { id, title, finding, value, ..Deviation::default() });
         }
         for (alias, own) in &chosen {
             let Some(wanted) = self.chosen.get(alias) else { continue };
@@ -84,6 +86,20 @@ impl Model {
 
     fn facts(&self) -> &Facts {
         self.lab.facts.as_ref().expect("a model has facts")
+    }
+
+    /// Returns what a submission has instead, if a fact is about the fields of one object.
+    fn own_value(&self, id: &str, chosen: &Chosen, objects: &[Value]) -> Option<OwnValue> {
+        let has = self.facts().find(id)?.get("has")?;
+        let object = if let Some((_, object)) =
+            chosen.iter().find(|(alias, _)| has["of"] == format!("${{{alias}}}"))
+        {
+            object
+        } else {
+            let of = ObjectRef::deserialize(&has["of"]).ok()?;
+            objects.iter().find(|object| of.names(object))?
+        };
+        own_value::of(&has["fields"], object)
     }
 
     fn definitions(&self) -> impl Iterator<Item = &Value> {
@@ -112,7 +128,14 @@ impl Model {
         consequences.retain(|check| is_check(check) && *check != id);
         let exists = json!({"id": id, "title": title, "points": 1, "some": {alias: self.selection(alias)}, "has": format!("${{{alias}}}")});
         let new_fact = consequences.is_empty().then_some(exists);
-        Some(Deviation { id, title, finding: following.first()?.finding.clone(), consequences, new_fact })
+        Some(Deviation {
+            id,
+            title,
+            finding: following.first()?.finding.clone(),
+            consequences,
+            new_fact,
+            value: None,
+        })
     }
 }
 
@@ -146,7 +169,16 @@ fn pods(objects: Vec<Value>) -> Vec<[String; 3]> {
 
 /// Returns what the decisions say about a difference. `checks` are the ids of those in `lab.yaml`.
 pub(crate) fn ruling<'a>(facts: &'a Facts, checks: &[String], deviation: &Deviation) -> Ruling<'a> {
-    let of = |id: &str| facts.ruling(id, checks.iter().any(|check| check == id));
+    // A check that only forbids some values leaves the others free.
+    let is_check = |id: &str| {
+        checks.iter().any(|check| check == id) && facts.exceptions_of(id).iter().all(|value| value.is_right)
+    };
+    let of = |id: &str| facts.ruling(id, is_check(id));
+    if let Some(ruling) =
+        deviation.value.as_ref().and_then(|value| facts.ruling_of_value(&deviation.id, &value.fields))
+    {
+        return ruling;
+    }
     let mut consequences = deviation.consequences.iter().map(|id| of(id));
     match of(&deviation.id) {
         Ruling::Open

@@ -21,4 +21,16 @@ pub struct Deviation {
     /// The fact, if only this submission has shown the need for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub new_fact: Option<Value>,
+    /// What the submission has instead, if the fact is about a field.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<OwnValue>,
+}
+
+/// The value of a field in a submission.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct OwnValue {
+    /// The pattern that matches only this value, in place of the fact's.
+    pub fields: Value,
+    /// `None` if the field is not set.
+    pub shown: Option<String>,
 }

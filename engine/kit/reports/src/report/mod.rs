@@ -23,7 +23,7 @@ mod work;
 pub use bounds::shortened;
 pub use choice::{OtherAnswer, UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice};
 pub use class::{CheckStatistics, ClassReport, EarlierPoints, FailedReplay, GradedSubmission, Outcome};
-pub use deviation::Deviation;
+pub use deviation::{Deviation, OwnValue};
 pub use difference::{Difference, DifferenceKind};
 pub use divergence::{Divergence, StepOutcome};
 pub use doubt::{Doubt, Gains, Guess, Question, Reading, Stake};

@@ -1,3 +1,5 @@
+apiVersion: labkit.dev/v1
+kind: Facts
 task: work
 drafted: [there]
 decisions: [{example: wrong/none, mistakes: [there], accepted: [value]}]
