@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use crate::cluster::Usage;
 use crate::names::{id_of_title, title_of_name};
-use crate::nodes::{self, Labels};
+use crate::nodes::{self, Worker};
 use crate::objects::{self, Naming, Object};
 use crate::work::Work;
 use crate::written_check::{list_item, passing_at_once};
@@ -48,7 +48,7 @@ pub(crate) struct Bench {
     /// The objects that the cluster needs before the author's setup.
     pub add_ons: Vec<Value>,
     /// Empty if the cluster has the workers of its preset, or those that the author has chosen.
-    pub workers: Vec<Labels>,
+    pub workers: Vec<Worker>,
     pub tasks: Vec<WrittenTask>,
     /// The solution up to the task that is being drafted.
     start: Rc<SharedStart>,
@@ -117,7 +117,7 @@ impl Bench {
         matches!(&self.demonstration.tasks[..], [only] if only.solution.steps.is_empty() && !only.solution.files.is_empty())
     }
 
-    fn set_workers(&mut self, workers: Vec<Labels>) {
+    fn set_workers(&mut self, workers: Vec<Worker>) {
         let is_chosen =
             self.demonstration.cluster.as_ref().is_some_and(|chosen| chosen.get("nodes").is_some());
         if !workers.is_empty() && !is_chosen {
@@ -218,7 +218,7 @@ impl Bench {
             let mut task = json!({"id": written.id, "title": self.localized(&demonstrated.title)});
             let mut setup = Vec::new();
             if index == 0 {
-                setup.extend(nodes::labelling(&self.workers));
+                setup.extend(nodes::setup(&self.workers));
                 setup.extend(self.add_ons.iter().map(|object| json!({"apply": {"manifest": object}})));
             }
             setup.extend(setup_steps(&demonstrated.setup));

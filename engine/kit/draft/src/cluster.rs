@@ -128,6 +128,10 @@ fn smallest(objects: &[Object], usage: Usage) -> Value {
     }
     if usage == Usage::Homework {
         cluster["preset"] = json!("local");
+        // The class depends on each student's own cluster, so the instructor decides whether it matters.
+        if objects.iter().any(|object| object.kind == "Ingress") {
+            cluster["ingressController"] = json!({"anyClass": true});
+        }
     }
     let mut services = objects.iter().filter_map(|object| object.stored.typed::<Service>());
     if !has_local_preset(&cluster) && services.any(|service| service.has_type("LoadBalancer")) {

@@ -2,6 +2,7 @@
 //!
 //! - `plan`: where the tasks of a demonstration begin and end. `assignment`: the title and the files of a task's text.
 //! - `work`: the author's commands and files, as steps. `typed` has the commands of kubectl as they were typed.
+//!   `starter` leaves out the manifests that students have to complete.
 //! - `cluster`: the smallest cluster that the lab needs. `nodes`: its workers. `names`: converts between titles and ids.
 //! - `bench`: runs the lab while it is being written.
 //! - `objects`: what a task's solution has written. `goals`: what the task asks for. `may_change`: its rule.
@@ -30,6 +31,7 @@ mod objects;
 mod page;
 mod plan;
 pub mod scenario;
+mod starter;
 pub mod template;
 #[cfg(test)]
 mod tests;
@@ -55,7 +57,7 @@ pub use edits::Update;
 pub use folder_name::{is_name, suggested_name};
 use goals::{Goal, GoalKind, SolvedTask};
 pub use names::title_of_name;
-pub use nodes::workers_of_kind_config;
+pub use nodes::{Worker, workers_of_kind_config};
 pub use plan::Plan;
 pub use typed::Typed;
 pub use work::Work;
@@ -71,8 +73,8 @@ pub struct Demonstration {
     pub language: Language,
     /// The cluster that the author has chosen, as in `lab.yaml`.
     pub cluster: Option<Value>,
-    /// The labels of each worker, if the work comes with a configuration for kind.
-    pub workers: Vec<nodes::Labels>,
+    /// The workers, if the work comes with a configuration for kind.
+    pub workers: Vec<Worker>,
     pub strictness: Strictness,
     pub tasks: Vec<DemonstratedTask>,
 }
@@ -123,7 +125,8 @@ pub enum DraftError {
 /// Writes the files of a lab, with the checks that its demonstration passes.
 pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     let mut bench = Bench::new(demonstration);
-    let mut notes = bench.leave_out_failing_steps()?;
+    let mut notes = starter::leave_out_blanks(&mut bench)?;
+    notes.extend(bench.leave_out_failing_steps()?);
     notes.extend(bench.shrink_cluster()?);
     let mut goals_by_task = Vec::new();
     let mut facts = None;

@@ -12,6 +12,14 @@ use crate::objects::Object;
 /// The labels of a worker, apart from those that every node has.
 pub type Labels = BTreeMap<String, String>;
 
+/// What sets a worker apart from those of a preset.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Worker {
+    pub labels: Labels,
+    /// As kubectl writes them: `KEY=VALUE:EFFECT`.
+    pub taints: Vec<String>,
+}
+
 const KIND_GROUP: &str = "kind.x-k8s.io/";
 const WORKERS_MAX: usize = 12;
 
@@ -25,15 +33,41 @@ const WORKERS_PER_WORKLOAD_MAX: u64 = 3;
 const BUILT_IN_LABELS: [&str; 2] = ["kubernetes.io/", "node-role.kubernetes.io/"];
 
 /// Returns the workers of a file that configures kind, or `None` for any other file.
-pub fn workers_of_kind_config(content: &[u8]) -> Option<Vec<Labels>> {
+pub fn workers_of_kind_config(content: &[u8]) -> Option<Vec<Worker>> {
     let documents = parse_manifest(&to_text(content).text).ok()?;
     let config = documents.iter().find(|document| document["apiVersion"].text().starts_with(KIND_GROUP))?;
     let workers = config["nodes"].items().iter().filter(|node| node["role"] == "worker");
-    Some(workers.take(WORKERS_MAX).map(|worker| worker["labels"].string_map()).collect())
+    Some(workers.take(WORKERS_MAX).map(worker_of_kind).collect())
+}
+
+/// A node gets its taints, and further labels, from patches of kubeadm's configuration.
+fn worker_of_kind(node: &Value) -> Worker {
+    let mut worker = Worker { labels: node["labels"].string_map(), taints: Vec::new() };
+    let patches =
+        node["kubeadmConfigPatches"].items().iter().filter_map(|patch| parse_manifest(patch.text()).ok());
+    for patch in patches.flatten() {
+        let registration = &patch["nodeRegistration"];
+        for taint in registration["taints"].items() {
+            let [key, value, effect] = ["key", "value", "effect"].map(|field| taint[field].text());
+            worker.taints.push(format!("{key}={value}:{effect}"));
+        }
+        let arguments = &registration["kubeletExtraArgs"];
+        worker.taints.extend(flag_items(arguments, "register-with-taints").map(str::to_owned));
+        let labels = flag_items(arguments, "node-labels").filter_map(|label| label.split_once('='));
+        worker.labels.extend(labels.map(|(key, value)| (key.to_owned(), value.to_owned())));
+    }
+    worker
+}
+
+/// Splits the value of a flag at its commas. The flags are a mapping up to kubeadm's v1beta3, and a list from v1beta4 on.
+fn flag_items<'a>(arguments: &'a Value, name: &str) -> impl Iterator<Item = &'a str> {
+    let listed = arguments.items().iter().find(|argument| argument["name"] == name);
+    let value = listed.map_or(&arguments[name], |argument| &argument["value"]);
+    value.text().split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
 /// Returns the workers without which some pods could not be scheduled, after those of a preset. Empty if there are none.
-pub(crate) fn workers_for(objects: &[Object]) -> Vec<Labels> {
+pub(crate) fn workers_for(objects: &[Object]) -> Vec<Worker> {
     let mut labelled: Vec<Labels> = Vec::new();
     for workload in objects {
         let labels = required_labels(workload);
@@ -43,9 +77,10 @@ pub(crate) fn workers_for(objects: &[Object]) -> Vec<Labels> {
         }
     }
     if labelled.is_empty() {
-        return labelled;
+        return Vec::new();
     }
-    vec![Labels::new(); PLAIN_WORKERS].into_iter().chain(labelled).take(WORKERS_MAX).collect()
+    let labelled = labelled.into_iter().map(|labels| Worker { labels, taints: Vec::new() });
+    vec![Worker::default(); PLAIN_WORKERS].into_iter().chain(labelled).take(WORKERS_MAX).collect()
 }
 
 fn required_labels(workload: &Object) -> Labels {
@@ -67,13 +102,17 @@ pub(crate) fn worker_name(index: usize) -> String {
     format!("worker{}", index + 1)
 }
 
-/// Returns the steps of a setup that label the workers.
-pub(crate) fn labelling(workers: &[Labels]) -> Vec<Value> {
-    let mut names_by_labels: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for (index, labels) in workers.iter().enumerate().filter(|(_, labels)| !labels.is_empty()) {
+/// Returns the steps of a setup that label and taint the workers. Equal workers share a step.
+pub(crate) fn setup(workers: &[Worker]) -> Vec<Value> {
+    let mut names_by_change: BTreeMap<(&str, String), Vec<String>> = BTreeMap::new();
+    for (index, Worker { labels, taints }) in workers.iter().enumerate() {
         let pairs: Vec<String> = labels.iter().map(|(key, value)| format!("{key}={value}")).collect();
-        names_by_labels.entry(pairs.join(" ")).or_default().push(worker_name(index));
+        for (verb, arguments) in [("label", &pairs), ("taint", taints)] {
+            if !arguments.is_empty() {
+                names_by_change.entry((verb, arguments.join(" "))).or_default().push(worker_name(index));
+            }
+        }
     }
-    let step = |(labels, names): (String, Vec<String>)| json!({"kubectl": format!("label nodes {} {labels}", names.join(" "))});
-    names_by_labels.into_iter().map(step).collect()
+    let step = |((verb, arguments), names): ((&str, String), Vec<String>)| json!({"kubectl": format!("{verb} nodes {} {arguments}", names.join(" "))});
+    names_by_change.into_iter().map(step).collect()
 }

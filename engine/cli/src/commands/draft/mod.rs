@@ -3,12 +3,11 @@
 
 mod output;
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_draft::{
-    DemonstratedTask, Demonstration, DraftError, LabFiles, Strictness, Work, draft, linked_files,
+    DemonstratedTask, Demonstration, DraftError, LabFiles, Strictness, Work, Worker, draft, linked_files,
     title_of_assignment, workers_of_kind_config,
 };
 use labkit_live::protocol::requests;
@@ -167,8 +166,8 @@ fn attachments(assignment: &Path) -> Result<LabFiles, Failure> {
     Ok(linked_files(&read_text(assignment)?, &folder))
 }
 
-/// Returns the labels of each worker, if the files at a path configure kind.
-fn workers(path: &Path) -> Option<Vec<BTreeMap<String, String>>> {
+/// Returns the workers, if the files at a path configure kind.
+fn workers(path: &Path) -> Option<Vec<Worker>> {
     let files = FoundManifests::at(&path.canonicalize().ok()?).files;
     files.iter().find_map(|file| workers_of_kind_config(file.content.as_ref().ok()?))
 }

@@ -5,7 +5,7 @@ use labkit_text::text;
 use serde_json::json;
 
 use super::fields::{edit_goal, exists_goal, replaced_in};
-use super::services::dead_ends;
+use super::services::{INGRESS_CLASS, dead_ends};
 use super::{Goal, GoalKind, SolvedTask, details, outcomes};
 use crate::DraftError;
 use crate::objects::{Object, Origin};
@@ -49,6 +49,8 @@ pub(super) fn of_values(task: SolvedTask<'_>, outcomes: &[Goal]) -> Result<Vec<G
         if object.kind == "Service" && !own.is_empty() {
             replaced.push("/spec/selector".to_owned());
         }
+        // The controller of an assignment serves any class, so the routes do not show it.
+        replaced.retain(|pointer| pointer != INGRESS_CLASS);
         let mut goals = details::of_object(object, task.objects, &replaced);
         let is_helper = object.origin == Origin::Created
             && own.iter().any(|goal| goal.is_optional && goal.is_running_of(object));

@@ -1,5 +1,5 @@
 //! Proposes what the work of an assignment does, beyond running: whether its requests are answered, which account its pods
-//! use, and where they are placed.
+//! use, where they are placed, and whether their data survives them.
 
 use labkit_api::json::Json;
 use labkit_lint::effect::kind_of;
@@ -27,6 +27,7 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
         goals.extend(account(workload, task.objects));
         if is_written {
             goals.push(is_answered(workload));
+            goals.extend(is_persistent(workload));
             goals.extend(placement(workload, task));
         }
     }
@@ -36,6 +37,17 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
 fn is_answered(client: &Object) -> Goal {
     let title = text!("The requests of {object} are answered", object = client.title());
     Goal::new(client, "is-answered", title, json!({"pods": {"of": client.reference(), "are": "Answered"}}))
+}
+
+/// Only a pod with a claim can keep data. A StatefulSet adds the claims of its templates to its pods.
+fn is_persistent(workload: &Object) -> Option<Goal> {
+    let mut volumes = workload.pod_spec()?.volumes.iter().flatten();
+    if workload.kind != "StatefulSet" && volumes.all(|volume| volume.persistent_volume_claim.is_none()) {
+        return None;
+    }
+    let title = text!("The data of {object} survives its pods", object = workload.title());
+    let pods = json!({"pods": {"of": workload.reference(), "are": "Persistent"}});
+    Some(Goal::new(workload, "is-persistent", title, pods).into_fact())
 }
 
 fn job_completes(cron_job: &Object) -> Goal {
@@ -78,8 +90,13 @@ fn placement(workload: &Object, task: SolvedTask<'_>) -> Option<Goal> {
                 .pod_labels()
                 .is_some_and(|own| own.iter().all(|(key, value)| labels.get(key) == Some(value)))
     })?;
-    let workers: Vec<(String, &Labels)> =
-        task.bench.workers.iter().enumerate().map(|(index, labels)| (worker_name(index), labels)).collect();
+    let workers: Vec<(String, &Labels)> = task
+        .bench
+        .workers
+        .iter()
+        .enumerate()
+        .map(|(index, worker)| (worker_name(index), &worker.labels))
+        .collect();
     let (_, labels) =
         workers.iter().find(|(name, labels)| pod["spec"]["nodeName"] == *name && !labels.is_empty())?;
     let nodes: Vec<&str> =

@@ -12,6 +12,8 @@ use crate::objects::{Object, find};
 const CONTROLLER: &str = "deployment/ingress-nginx-controller -n ingress-nginx";
 const CONTROLLER_URL: &str = "http://ingress-nginx-controller.ingress-nginx";
 
+pub(super) const INGRESS_CLASS: &str = "/spec/ingressClassName";
+
 pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
     let mut goals = Vec::new();
     for object in objects {
@@ -113,7 +115,7 @@ fn arrives(ingress: &Object, route: &Route, routes: &[Route], objects: &[Object]
     let exact = Goal::new(ingress, &format!("{aspect}-at"), title, json!({"reach": exact}));
     let title = text!("Requests through {object} arrive at {workload}", object = ingress.title());
     let goal = Goal::new(ingress, &aspect, title, json!({"reach": reach}));
-    let mut goal = goal.replacing(ingress, "/spec/ingressClassName");
+    let mut goal = goal.replacing(ingress, INGRESS_CLASS);
     for pointer in &route.pointers {
         goal = goal.replacing(ingress, pointer);
     }

@@ -3,7 +3,7 @@
 use labkit_replay::{grade, trusted};
 
 use super::{Drafted, SHOP, demonstration, drafted_as, manifests};
-use crate::{DraftError, Strictness, Work, draft, workers_of_kind_config};
+use crate::{DraftError, Strictness, Work, Worker, draft, workers_of_kind_config};
 
 /// The solution must earn all points, and meet all facts.
 #[track_caller]
@@ -174,11 +174,60 @@ fn the_cluster_gets_the_nodes_that_the_solution_asks_for() {
     );
     lab.has(&["nodes: {count: 3}", "kubectl: label nodes worker3 disk=quick", "id: deployment-runs"]);
     assert!(!lab.yaml.contains("nginx"), "lab.yaml has a value that it does not require:\n{}", lab.yaml);
-    let config = "{apiVersion: kind.x-k8s.io/v1alpha4, nodes: [{role: control-plane}, {role: worker, labels: {a: b}}, {role: worker}]}";
-    assert_eq!(
-        workers_of_kind_config(config.as_bytes()),
-        Some(vec![[("a".into(), "b".into())].into(), [].into()])
-    );
+}
+
+#[test]
+fn a_kind_configuration_gives_the_workers_with_their_labels_and_taints() {
+    let config = "
+apiVersion: kind.x-k8s.io/v1alpha4
+nodes:
+  - role: control-plane
+  - {role: worker, labels: {a: b}}
+  - role: worker
+    kubeadmConfigPatches:
+      - 'nodeRegistration: {taints: [{key: db, value: only, effect: NoSchedule}], kubeletExtraArgs: {node-labels: a=b}}'
+  - role: worker
+    kubeadmConfigPatches:
+      - 'nodeRegistration: {kubeletExtraArgs: [{name: register-with-taints, value: db=only:NoSchedule}]}'
+";
+    let workers: Vec<Worker> = workers_of_kind_config(config.as_bytes()).unwrap();
+    let lab =
+        demonstration(Strictness::Lenient, Work::default(), manifests(&web("dnsPolicy: Default")), None);
+    let yaml =
+        String::from_utf8(draft(crate::Demonstration { workers, ..lab }).unwrap().files["lab.yaml"].clone())
+            .unwrap();
+    for step in ["label nodes worker1 worker2 a=b", "taint nodes worker2 worker3 db=only:NoSchedule"] {
+        assert!(yaml.contains(step), "{yaml}");
+    }
+}
+
+#[test]
+fn the_blanks_of_a_starter_are_left_to_the_students() {
+    let menu = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu}}\n---\n";
+    let solution = format!("{menu}{}", web("dnsPolicy: Default"));
+    let starter = format!("{}\n---\nkind: Service\n  name: [FILL IN\n", solution.replace("nginx", "''"));
+    let lab = drafted_as(Strictness::Lenient, manifests(&starter), manifests(&solution), None);
+    assert_eq!(lab.lab.facts.as_ref().unwrap().drafted, ["deployment-runs"]);
+    let blanks = lab.notes.iter().filter(|note| note.contains("students have to complete it"));
+    assert_eq!(blanks.count(), 2, "{:?}", lab.notes);
+}
+
+#[test]
+fn thorough_data_must_be_in_the_volume_of_a_claim() {
+    let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, \
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}\n---\n";
+    let work = |container: &str, path: &str| {
+        let mounting = format!("{container}, volumeMounts: [{{name: data, mountPath: {path}}}]");
+        let pod = web("volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]");
+        format!("{claim}{}", pod.replace("image: nginx", &mounting))
+    };
+    let writer = "image: busybox, command: [sh, -c, 'date > /tmp/log; sleep 9999']";
+    let database = "image: postgres, env: [{name: POSTGRES_PASSWORD, value: x}]";
+    let lab = lenient(&work(writer, "/tmp")).with("deployment-is-persistent");
+    lab.check_manifests(&work(writer, "/data"), &["deployment-is-persistent"]);
+    lab.check_manifests(&work(database, "/var/lib/postgresql/data"), &[]);
+    lab.check_manifests(&work(database, "/data"), &["deployment-is-persistent"]);
+    lab.check_manifests(&work(&database.replace("}]", "}, {name: PGDATA, value: /data/pg}]"), "/data"), &[]);
 }
 
 #[test]
