@@ -388,7 +388,7 @@ fn written_answers_get_their_points_from_one_sheet() {
     let marked = sheet.trim_start_matches('\u{feff}').replacen(",,5,,", ",\"4,5\",5,좋아요,", 1);
     let save = |text: &str| home.write("grades/written-answers.csv", encoding_rs::EUC_KR.encode(text).0);
     save(&marked.replace(",,5,,", ",good,5,,"));
-    grade(&home, "in").exits_with(2).err_has(&["written-answers.csv:4:1", "`good` is not a number"]);
+    grade(&home, "in").exits_with(2).err_has(&["written-answers.csv:5:1", "`good` is not a number"]);
     save(&marked.replace(",,5,,", ",7,5,,"));
     grade(&home, "in").exits_with(0).out_has(&["gives 7 points for an answer that has only 5"]);
     check_scores(&home, "14.5 pending 10 absent");

@@ -21,6 +21,8 @@ mod exports;
 mod feedback;
 mod files;
 mod lowered;
+#[cfg(test)]
+mod mark_tests;
 mod overview;
 mod pending;
 mod platform;
