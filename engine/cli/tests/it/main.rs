@@ -47,6 +47,7 @@ mod lab_parts;
 mod languages;
 mod lecture_commands;
 mod live;
+mod marks;
 #[cfg(feature = "book")]
 mod names;
 mod new_course;

@@ -66,6 +66,11 @@ impl Grader {
         Arc::clone(&self.state.lock().overview)
     }
 
+    /// The language of the gradebook's files.
+    pub fn language(&self) -> Language {
+        self.state.lock().language
+    }
+
     pub fn progress(&self) -> Progress {
         let state = self.state.lock();
         Progress { revision: state.graded, is_current: state.graded == state.changes }

@@ -11,6 +11,7 @@ use labkit_course::Examples;
 use labkit_gradebook::KnownLab;
 use labkit_grader::class_folder::describe_problems;
 use labkit_grader::class_work;
+use labkit_grader::desk::{Desk, UnsavedExample};
 use labkit_local::course_files::OpenCourse;
 use labkit_screen::{Failure, Screen};
 use labkit_text::{Language, Text};
@@ -18,6 +19,7 @@ use parking_lot::Mutex;
 
 use super::books::{self, Books, Labkit, Runs};
 use crate::arguments::Global;
+use crate::commands::grade::save_examples;
 use crate::course;
 
 pub struct ClassHost {
@@ -89,6 +91,23 @@ impl Host for ClassHost {
         match with_nice.output() {
             Err(error) if error.kind() == ErrorKind::NotFound => books::check_output(command.output()),
             output => books::check_output(output),
+        }
+    }
+
+    fn open_desk(&self, lab: &str, language: Language) -> Result<Desk, Text> {
+        let lab = course::find(&self.global, lab).map_err(describe)?;
+        Desk::open(&lab.folder, lab.authors_folder().as_deref(), &self.books.folder.gradebook(), language)
+            .map_err(describe)
+    }
+
+    fn save_examples(&self, lab: &str, language: Language) -> Vec<Text> {
+        let out = self.books.folder.gradebook();
+        if UnsavedExample::all(&out, lab).is_empty() {
+            return Vec::new();
+        }
+        match course::find(&self.global, lab) {
+            Ok(lab) => save_examples(&lab, &out, language),
+            Err(failure) => vec![describe(failure)],
         }
     }
 

@@ -52,6 +52,8 @@ struct JsonOutput<'a> {
     points: u32,
     points_max: u32,
     fails: Vec<String>,
+    /// What the instructor should check in the files, such as a name that has stayed in them.
+    warnings: Vec<String>,
 }
 
 pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outcome {
@@ -99,7 +101,15 @@ pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outc
     let most = report.points_max;
     if screen.json {
         let fails = report.failed();
-        screen.print_json(&JsonOutput { lab: &report.lab, folder: &folder, points, points_max: most, fails });
+        let warnings = warnings.iter().map(|warning| screen.localize(warning)).collect();
+        screen.print_json(&JsonOutput {
+            lab: &report.lab,
+            folder: &folder,
+            points,
+            points_max: most,
+            fails,
+            warnings,
+        });
     } else {
         screen.print_prose(text!(
             "Wrote {shown}: {points} of {most} points. To test the lab with it, run labkit lint."

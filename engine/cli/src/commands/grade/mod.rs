@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_course::LabFolder;
+use labkit_grader::desk::{Desk, Leaving, UnsavedExample};
 use labkit_grader::printing::{OutputFolder, print_class, print_course};
 use labkit_grader::run::{
     CourseRun, GradingJob, Inputs, JobOptions, Run, RunOptions, lock_gradebook, why_nothing_is_graded,
@@ -25,12 +26,13 @@ use labkit_text::{Text, text};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use crate::arguments::Global;
+use crate::progress_bar::Progress;
 use crate::{course, real_cluster};
 use arguments::{GradeFormat, GradeOn};
-use desk::Leaving;
 use host::GradeHost;
 
 pub use arguments::{GradeArguments, WorkerArguments};
+pub(super) use desk::save_examples;
 pub use keep::{KeepArguments, keep};
 pub(super) use replayer::{IsolationArguments, replayer_of_examples};
 
@@ -51,7 +53,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outc
     let mut options = arguments.options(global, screen.language);
     if let (Some(place), Some(lab), Some(out)) = (arguments.desk, &arguments.lab, &arguments.out) {
         let lab = course::find(global, lab)?;
-        desk::lab_folder(&lab)?;
+        Desk::folder_of(&lab.folder, lab.authors_folder().as_deref())?;
         grade(screen, global, arguments, &options, &interrupted, Results::ForDesk)??;
         if desk::run(screen, place, &lab, out)? == Leaving::Accepted {
             options.decide =
@@ -107,6 +109,15 @@ fn grade(
         real_cluster::require_portable(found)?;
         if let Some(warning) = options.clusters.unused_build(&found.folder) {
             screen.warn(warning);
+        }
+    }
+    if let (Some(found), Some(out), Results::Printed) = (&found, &options.out, results)
+        && !UnsavedExample::all(out, found.folder.name()).is_empty()
+    {
+        let progress = Progress::spinning(screen);
+        progress.set_message(text!("saving the examples"));
+        for warning in save_examples(found, out, screen.language) {
+            progress.suspend(|| screen.warn(warning));
         }
     }
     let lab = found.map(|found| found.folder);

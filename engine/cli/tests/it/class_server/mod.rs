@@ -1,6 +1,8 @@
 //! `labkit class serve`: links, stored work and exams. `roles`: what each link may do. `term`: the wall's pages.
-//! `own_files`: the instructor's files.
+//! `own_files`: the instructor's files. `desk`: decisions and marks by hand.
 
+#[cfg(feature = "book")]
+mod desk;
 mod own_files;
 mod roles;
 mod term;

@@ -35,6 +35,8 @@ const ROUTES: &[(&str, &str)] = &[
     ("POST staff/questions", STAFF),
     ("POST staff/answers", STAFF),
     ("POST staff/mark", STAFF),
+    ("POST staff/item", STAFF),
+    ("POST staff/desk", INSTRUCTOR),
     ("POST staff/moved", INSTRUCTOR),
     ("POST staff/exam", INSTRUCTOR),
     ("POST staff/sitting", INSTRUCTOR),

@@ -77,6 +77,28 @@ fn the_wall_groups_the_students_by_their_findings() {
 }
 
 #[test]
+fn an_item_of_a_rubric_changes_every_answer_that_has_it() {
+    let term = Term::start("");
+    term.gradebook();
+    let question = term.order("questions", json!({}))[0].take();
+    let change = |seen: &Value, item: Value| json!({"lab": "essay", "question": question["question"], "seen": seen, "item": item});
+    let item = |points: f64| json!({"name": "1", "text": "No quorum", "points": points});
+    assert_eq!(term.status("item", change(&Value::Null, item(-6.0))), 400);
+    assert_eq!(term.order("item", change(&Value::Null, item(-1.0))), "1");
+    let answer = || term.order("answers", question.clone())[0].take();
+    let marking = json!({"points": null, "comment": "", "items": ["1"]});
+    term.order("mark", json!({"key": answer()["key"], "seen": answer()["marking"], "marking": marking}));
+    term.order("item", change(&item(-1.0), item(-2.0)));
+    assert_eq!(term.status("item", change(&item(-1.0), item(-3.0))), 409);
+    term.gradebook();
+    let feedback = term.order("feedback", json!({"key": term.key("1001"), "lab": "essay"}));
+    assert_eq!(feedback["score"], "13 / 15");
+    assert_eq!(feedback["written"][0]["items"], json!([{"text": "No quorum", "points": "−2"}]));
+    term.order("item", change(&item(-2.0), Value::Null));
+    assert_eq!(answer()["earned"], Value::Null);
+}
+
+#[test]
 fn thorough_students_stay_themselves_through_corrections_drops_and_merges() {
     let term = Term::start("--roster roster.csv").with_zeros();
     let (one, two, three) = ["1001", "1002", "1003"].map(|id| token_of(&term.home, id)).into();

@@ -15,6 +15,10 @@ const PAUSE_FACTOR: u32 = 3;
 const RETRY_PAUSE: Duration = Duration::from_secs(60);
 
 pub(super) fn run(room: &Room) -> ! {
+    // The server may have ended while the desk was open.
+    for lab in &room.course().labs {
+        room.save_examples(lab.name(), room.grader.language());
+    }
     let mut pause = Duration::ZERO;
     loop {
         let turn = room.grader.wait_for_turn(pause);

@@ -151,10 +151,10 @@ pub(crate) struct FindingsRequest {
 
 /// The reply to `POST staff/findings`. In each list, the largest entry comes first.
 #[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct Findings {
     pub checks: Vec<CheckFindings>,
     /// Whether the desk groups the mistakes instead.
-    #[serde(rename = "isAtDesk")]
     pub is_at_desk: bool,
     /// How work with full marks differs from the solution.
     pub differences: Vec<StudentGroup>,
@@ -171,6 +171,24 @@ pub(crate) struct CheckFindings {
 pub(crate) struct StudentGroup {
     pub summary: Text,
     pub students: Vec<Named>,
+}
+
+/// `POST staff/desk`: a form of the desk. Without fields, it asks for the first page.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct DeskRequest {
+    pub lab: String,
+    /// Pairs of a name and a value.
+    #[schemars(with = "Vec<Vec<String>>")]
+    pub fields: Vec<(String, String)>,
+}
+
+/// The reply to `POST staff/desk`.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct DeskPage {
+    /// For the frame at `class/desk/`.
+    pub html: String,
+    /// About the examples, which are saved when the instructor finishes.
+    pub warnings: Vec<Text>,
 }
 
 /// `POST staff/settle`

@@ -16,6 +16,7 @@ use jiff::Timestamp;
 use labkit_course::Lab;
 use labkit_gradebook::KnownLab;
 use labkit_grader::class_folder::{Member, Window, read_settings};
+use labkit_grader::desk::Desk;
 use labkit_text::{Language, Text, text};
 use parking_lot::Mutex;
 use warp::http::StatusCode;
@@ -49,6 +50,12 @@ pub trait Host: Send + Sync {
     /// Brings a folder's gradebook up to date.
     fn grade(&self, folder: &Folder, language: Language) -> Result<(), Text>;
 
+    /// Opens the desk for the class's results in a lab, with the lab as its files are now.
+    fn open_desk(&self, lab: &str, language: Language) -> Result<Desk, Text>;
+
+    /// Saves the examples of the desk's decisions in a lab. Returns the warnings about them.
+    fn save_examples(&self, lab: &str, language: Language) -> Vec<Text>;
+
     /// If the course has changed or a lab has been released since the last call, builds the books and returns the course.
     fn changed_course(&self) -> Option<Result<Course, Text>>;
 }
@@ -61,6 +68,14 @@ impl Host for NoHost {
 
     fn grade(&self, _: &Folder, _: Language) -> Result<(), Text> {
         Ok(())
+    }
+
+    fn open_desk(&self, _: &str, _: Language) -> Result<Desk, Text> {
+        Err(Refusal::not_found().message)
+    }
+
+    fn save_examples(&self, _: &str, _: Language) -> Vec<Text> {
+        Vec::new()
     }
 
     fn changed_course(&self) -> Option<Result<Course, Text>> {
@@ -102,6 +117,8 @@ pub struct Room {
     editing_settings: Mutex<()>,
     /// Held while the policy's file is read or written.
     editing_policy: Mutex<Option<policy::WallEdits>>,
+    /// Held while the desk reads or changes a lab.
+    pub(crate) using_desk: Mutex<()>,
     pub(crate) grader: Grader,
     pub(crate) problems: Mutex<BTreeMap<Subject, Text>>,
     /// Limits how fast participants are added to a workshop.
@@ -173,6 +190,7 @@ impl Room {
             policy: Mutex::default(),
             editing_settings: Mutex::default(),
             editing_policy: Mutex::default(),
+            using_desk: Mutex::default(),
             problems: Mutex::default(),
             joining: Mutex::new(TokenBucket::full(JOINING_RATE, now)),
             guesses: Mutex::new(Guesses::new(now)),
@@ -257,6 +275,17 @@ impl Room {
             ));
         }
         self.grader.grade_now();
+    }
+
+    /// Saves the examples of the desk in a lab. The warnings are also recorded, because nobody may be waiting for them.
+    pub(crate) fn save_examples(&self, lab: &str, language: Language) -> Vec<Text> {
+        let _using = self.using_desk.lock();
+        let warnings = self.host.save_examples(lab, language);
+        for warning in &warnings {
+            self.host.warn(text!("{lab}: {warning}"));
+            self.record(Change::new(&Author::File, warning.clone()).in_lab(lab));
+        }
+        warnings
     }
 
     /// Tells the instructor too if a request was refused because of the disk.

@@ -15,6 +15,7 @@ use std::sync::Arc;
 use bytes::Buf;
 use futures::Stream;
 use jiff::Timestamp;
+use labkit_grader::desk::page as desk;
 use labkit_text::{Language, text};
 use serde::Deserialize;
 use warp::filters::BoxedFilter;
@@ -29,7 +30,7 @@ use crate::protocol::Identity;
 use crate::refusal::Refusal;
 use crate::room::Room;
 use crate::site::site;
-use replies::{for_any_origin, json, private, refuse};
+use replies::{for_any_origin, json, private, refuse, typed};
 
 struct Request {
     method: Method,
@@ -86,6 +87,13 @@ async fn respond(
     let response = match (&request.method, request.path.as_str()) {
         (&Method::OPTIONS, _) if is_cross_origin => StatusCode::NO_CONTENT.into_response(),
         (&Method::GET, "identity") => json(&Identity { class: room.settings().id.clone() }),
+        // A frame sends no token. It stays empty until the wall gives it a page.
+        (&Method::GET, "desk/") => {
+            let frame = typed(desk::FRAME, "text/html; charset=utf-8");
+            with_header(frame, "content-security-policy", desk::SECURITY_POLICY).into_response()
+        }
+        (&Method::GET, "desk/desk.css") => typed(desk::STYLE, "text/css"),
+        (&Method::GET, "desk/desk.js") => typed(desk::SCRIPT, "text/javascript"),
         _ => {
             let answered = answer_with_token(Arc::clone(&room), request, chunks).await;
             answered

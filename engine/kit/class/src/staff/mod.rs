@@ -4,11 +4,12 @@
 //! - `people`: the students and the roster. `assistants`: their links.
 //! - `grades`: the gradebook and its files. `reviews` and `answers`: what needs a person. `deadlines`: the policy.
 //! - `findings`: the students with the same finding. `preview`: the grades that a request would change.
-//! - `names`: finds the members that a gradebook or a policy refers to.
+//! - `desk`: decisions about a drafted lab, and marks by hand. `names`: finds the members that a gradebook or a policy refers to.
 
 mod answers;
 mod assistants;
 mod deadlines;
+mod desk;
 mod exams;
 mod findings;
 mod grades;
@@ -79,6 +80,7 @@ pub(crate) fn calls() -> Vec<Call> {
         call("grades", InstructorOnly, grades::table),
         call("feedback", InstructorOnly, grades::feedback),
         call("findings", InstructorOnly, findings::of_lab),
+        call("desk", InstructorOnly, desk::submit),
         call("release", InstructorOnly, grades::release),
         call("changes", InstructorOnly, grades::changes),
         call("reviews", InstructorOnly, reviews::list),

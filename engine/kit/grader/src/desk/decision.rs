@@ -29,7 +29,7 @@ impl Desk {
         if deviations.iter().any(|deviation| mistakes.contains(&deviation.id)) {
             return self.decide(student, mistakes);
         }
-        let by_hand = text!("To mark it by hand, give {student} an override with `points` in the policy.");
+        let by_hand = text!("You can mark it by hand instead, with an item of the rubric.");
         let reason =
             if deviations.iter().all(|deviation| matches!(self.ruling(deviation), Ruling::Accepted(_))) {
                 text!("labkit sees no difference between this submission and a right one.")

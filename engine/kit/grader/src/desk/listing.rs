@@ -39,7 +39,7 @@ pub(super) fn of(path: &Path, places: &[(&str, usize)]) -> Vec<Listing> {
     let files = FoundManifests::at(path).files;
     let listed = files
         .iter()
-        .filter_map(|file| Some(listing(&file.path, &to_text(file.content.as_ref().ok()?).text, places)));
+        .filter_map(|file| Some(of_text(&file.path, &to_text(file.content.as_ref().ok()?).text, places)));
     let mut listings: Vec<Listing> = listed.collect();
     listings.sort_by_key(|listing| {
         listing.lines.iter().flat_map(|line| line.marks.iter().copied()).min().unwrap_or(usize::MAX)
@@ -48,7 +48,7 @@ pub(super) fn of(path: &Path, places: &[(&str, usize)]) -> Vec<Listing> {
     listings
 }
 
-fn listing(path: &str, text: &str, places: &[(&str, usize)]) -> Listing {
+pub(super) fn of_text(path: &str, text: &str, places: &[(&str, usize)]) -> Listing {
     let in_file = |(place, mark): &(&str, usize)| {
         Some((place.strip_prefix(path)?.strip_prefix(':')?.parse().ok()?, *mark))
     };
@@ -89,7 +89,7 @@ mod tests {
     #[test]
     fn a_huge_file_is_cut_but_keeps_its_marks() {
         let text = format!("\u{1b}[2J{}\n", "x".repeat(1000)).repeat(5000);
-        let listing = listing("a.yaml", &text, &[("a.yaml:4000", 2), ("b.yaml:1", 3)]);
+        let listing = of_text("a.yaml", &text, &[("a.yaml:4000", 2), ("b.yaml:1", 3)]);
         assert_eq!((listing.lines.len(), listing.omitted), (311, 4689));
         let marked = Vec::from_iter(listing.lines.iter().filter(|line| !line.marks.is_empty()));
         assert_eq!((marked.len(), marked[0].number, &marked[0].marks[..]), (1, 4000, &[2][..]));

@@ -1,5 +1,7 @@
 //! What the desk shows, in a page and in a terminal alike.
 
+use std::collections::BTreeSet;
+
 use labkit_course::Ruling;
 use labkit_reports::finding::Finding;
 use labkit_reports::report::{Deviation, Work};
@@ -10,7 +12,6 @@ use super::Desk;
 use super::lab_files::example_folder;
 use super::listing::{self, Listing};
 use super::order::{self, Open};
-use crate::results::kept_path;
 
 /// The state of a grade, or of a difference.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -54,7 +55,9 @@ pub struct DifferenceView<'a> {
 impl Desk {
     /// The students in the order of the class.
     pub fn standings(&self) -> impl Iterator<Item = (&str, Standing)> {
-        self.class.iter().map(|(student, work)| (student.as_str(), self.standing(work)))
+        self.class
+            .iter()
+            .map(|(student, work)| (student.as_str(), self.marks.standing(student, self.standing(work))))
     }
 
     pub fn counts(&self) -> Counts {
@@ -90,7 +93,7 @@ impl Desk {
                 &self.open_differences(),
                 &open.map(|difference| difference.id).collect(),
             ),
-            files: listing::of(&kept_path(&self.results, student), &Vec::from_iter(places)),
+            files: self.files_of(student, &Vec::from_iter(places)),
             pods: &work.pods,
             differences,
         })
@@ -98,10 +101,17 @@ impl Desk {
 
     /// The files of the submission that a decision was about.
     pub fn files_of_example(&self, example: &str) -> Vec<Listing> {
-        let copy = self.new_examples.get(example).map(|student| kept_path(&self.results, student));
-        copy.or_else(|| example_folder(&self.folder, example))
-            .map(|path| listing::of(&path, &[]))
-            .unwrap_or_default()
+        if let Some(student) = self.new_examples.get(example) {
+            return self.files_of(student, &[]);
+        }
+        example_folder(&self.folder, example).map(|path| listing::of(&path, &[])).unwrap_or_default()
+    }
+
+    /// The ids of the differences that are mistakes, or undecided.
+    pub(super) fn unaccepted_differences<'a>(&self, work: &'a Work) -> BTreeSet<&'a str> {
+        let deviations =
+            work.deviations.iter().filter(|deviation| self.standing_of(deviation) != Standing::Right);
+        deviations.map(|deviation| deviation.id.as_str()).collect()
     }
 
     fn difference<'a>(&self, deviation: &'a Deviation) -> DifferenceView<'a> {

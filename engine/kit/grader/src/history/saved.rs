@@ -17,7 +17,8 @@ use labkit_submissions::kept::{Kept, KeptFile};
 use labkit_submissions::{RECORDS_START, SubmissionFiles};
 use labkit_text::{Language, Text, text};
 use labkit_work::{
-    Candidate, Choice, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work, WorkError,
+    Candidate, Choice, EntryId, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work,
+    WorkError,
 };
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -152,6 +153,13 @@ impl SavedWork {
             seeds: self.work.field::<u64>("chance")?.into_values().into_iter().collect(),
             damage: self.damage.iter().map(|damage| damage.in_language(language)).collect(),
         })
+    }
+
+    /// Like [`SavedWork::files_of`], for the version that a stored grade names.
+    pub fn files_of_entry(&self, lab: &LabFolder, entry: EntryId) -> Option<MemoryFiles> {
+        let candidate =
+            self.candidates(lab).into_iter().rfind(|candidate| candidate.version.entry == entry)?;
+        self.files_of(candidate.version).ok()
     }
 
     /// Returns a folder with one version as its submission.

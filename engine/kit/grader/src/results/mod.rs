@@ -48,12 +48,14 @@ pub(crate) use lab_folder::{ResultsFolder, lab_of_results};
 pub use located::LocatedSubmission;
 pub use upgrade::stamped_files;
 
-/// The folder with the packed picture of each run, beside `reports/`. No lab can have this name.
 /// The folder with a copy of each submission.
 const SUBMISSIONS: &str = ".submissions";
+/// The folder with the examples that the desk has not saved in the lab yet.
+pub(crate) const EXAMPLES: &str = ".examples";
 
 /// All hidden files and folders that the results of a lab can have.
-pub(crate) const HIDDEN_RESULTS: [&str; 9] = [
+pub(crate) const HIDDEN_RESULTS: [&str; 10] = [
+    EXAMPLES,
     DECISIONS_IN_RESULTS,
     TEAMS_IN_RESULTS,
     PICTURES,

@@ -4,12 +4,12 @@ use std::io::BufRead;
 
 use labkit_course::page::{Page, Reader};
 use labkit_grader::desk::page::{contradiction, removal, settles, word};
-use labkit_grader::desk::{Desk, Listing, Refusal, Standing, SubmissionView};
+use labkit_grader::desk::{Action, Desk, Done, Leaving, Listing, Refusal, Standing, SubmissionView};
 use labkit_reports::finding::Finding;
 use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 
-use super::Leaving;
+use super::marks::{self, split_word};
 
 /// The number of lines that are shown before and after a marked one.
 const CONTEXT_LINES: usize = 2;
@@ -20,42 +20,48 @@ pub(super) fn converse(screen: &Screen, desk: &mut Desk, input: impl BufRead) ->
     if let Some(warning) = desk.warning() {
         screen.warn(warning);
     }
-    let mut shown = desk.pending().first().map(|student| (*student).to_owned());
+    let mut shown = desk.first().map(str::to_owned);
     show(screen, desk, shown.as_deref());
     for line in input.lines().map_while(Result::ok) {
-        let (verb, rest) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
+        let (verb, rest) = split_word(&line);
         let view = shown.as_deref().and_then(|student| desk.view(student));
         let student = shown.clone().unwrap_or_default();
-        let changed = match (verb.to_lowercase().as_str(), view) {
+        let action = match (verb.to_lowercase().as_str(), view) {
             ("q", _) => break,
-            ("a", _) => return Leaving::Accepted,
-            ("r", Some(_)) => desk.decide_right(&student),
-            ("w", Some(view)) => {
-                mistakes(&view, rest).and_then(|mistakes| desk.decide_wrong(&student, &mistakes))
-            }
+            ("a", _) if desk.has_facts() => return Leaving::Accepted,
+            ("r", Some(_)) => Ok(Action::Right),
+            ("w", Some(view)) => mistakes(&view, rest).map(Action::Wrong),
             ("u", _) => {
-                let example =
-                    if rest.is_empty() { desk.last_example().unwrap_or_default() } else { rest }.to_owned();
-                desk.withdraw(&example).map_err(Refusal::Other)
+                let example = if rest.is_empty() { desk.last_example().unwrap_or_default() } else { rest };
+                Ok(Action::Withdraw(example.to_owned()))
             }
             ("n" | "s", _) => {
-                let pending = desk.pending();
-                let next = pending.iter().skip_while(|other| **other != student).nth(1).or(pending.first());
-                shown =
-                    if rest.is_empty() { next.map(|next| (*next).to_owned()) } else { Some(rest.to_owned()) };
+                let next =
+                    if rest.is_empty() { desk.next(&student).or(shown.as_deref()) } else { Some(rest) };
+                shown = next.map(str::to_owned);
                 show(screen, desk, shown.as_deref());
                 continue;
+            }
+            (verb, Some(_)) if marks::VERBS.contains(&verb) => {
+                marks::parse(verb, rest, &desk.rubrics(&student)).map_err(Refusal::Other)
             }
             (verb, view) => {
                 show_more(screen, desk, verb, view.as_ref());
                 continue;
             }
         };
-        match changed {
-            Ok(changes) => {
-                changes.iter().for_each(|change| screen.print_indented("  ", change));
-                shown = desk.pending().first().map(|student| (*student).to_owned());
-                show(screen, desk, shown.as_deref());
+        let is_mark = matches!(action, Ok(Action::Mark { .. }));
+        match action.and_then(|action| desk.act(&student, action)) {
+            Ok(Done { notices, moves_on }) => {
+                notices.iter().for_each(|notice| screen.print_indented("  ", notice));
+                if moves_on {
+                    shown = desk.first().map(str::to_owned);
+                }
+                if is_mark {
+                    marks::show(screen, &desk.rubrics(&student), desk.group(&student).len());
+                } else {
+                    show(screen, desk, shown.as_deref());
+                }
             }
             Err(refusal) => show_refusal(screen, desk, &student, refusal),
         }
@@ -103,7 +109,11 @@ fn show(screen: &Screen, desk: &Desk, student: Option<&str>) {
         print_file(screen, file, true);
     }
     screen.print("");
-    screen.print_prose(text!("Unlike the solution, it does not meet these"));
+    if desk.has_facts() {
+        screen.print_prose(text!("Unlike the solution, it does not meet these"));
+    } else if !view.differences.is_empty() {
+        screen.print_prose(text!("Checks that did not pass"));
+    }
     for (number, difference) in (1..).zip(&view.differences) {
         let title = difference.title.for_language(screen.language);
         if difference.standing == Standing::Right {
@@ -119,13 +129,21 @@ fn show(screen: &Screen, desk: &Desk, student: Option<&str>) {
             screen.print(format!("{FINDING_INDENT}{}", line.text()));
         }
     }
+    let rubrics = desk.rubrics(view.student);
+    marks::show(screen, &rubrics, desk.group(view.student).len());
     screen.print("");
-    screen.print_prose(settles(&view));
+    screen.print_prose(settles(desk, &view));
+    if !desk.has_facts() || rubrics.len() > 1 {
+        screen.print_prose(marks::help());
+    }
+    if !desk.has_facts() {
+        return screen.print_prose(text!("n: the next submission · q: write the grades · ?: more"));
+    }
     if let Some(removal) = removal(&view) {
         screen.print_prose(removal);
     }
     screen.print_prose(text!(
-        "r: right · w: wrong, as marked · w 1 3: exactly these are mistakes, and the others become free for everybody · ?: more"
+        "r: right · w: wrong, as marked · w 1 3: exactly these are mistakes, and the others become free for everybody · m: mark by hand · ?: more"
     ));
 }
 
@@ -135,10 +153,15 @@ fn show_more(screen: &Screen, desk: &Desk, verb: &str, view: Option<&SubmissionV
         ("f", Some(view)) => view.files.iter().for_each(|file| print_file(screen, file, false)),
         ("p", Some(view)) => view.pods.iter().for_each(|pod| screen.print(format!("  {}", pod.join("  ")))),
         ("t", _) => screen.print(Page::parse(desk.task()).markdown_for(Reader::Terminal { commands: true })),
-        ("l", _) => desk.standings().for_each(|(student, standing)| screen.print(Text::joined([&Text::plain(student), &word(standing)], "  "))),
-        _ => screen.print_prose(text!(
-            "t: the task · f: all files · p: the pods · n: skip · l: list the class · s STUDENT: show a submission · u: undo · a: accept the checks as they are · q: write the grades"
-        )),
+        ("l", _) => desk.standings().for_each(|(student, standing)| {
+            screen.print(Text::joined([&Text::plain(student), &word(standing)], "  "))
+        }),
+        _ => {
+            screen.print_prose(text!(
+                "t: the task · f: all files · p: the pods · n: skip · l: list the class · s STUDENT: show a submission · u: undo · a: accept the checks as they are · q: write the grades"
+            ));
+            screen.print_prose(marks::help());
+        }
     }
 }
 

@@ -1,23 +1,33 @@
-//! The desk as a page. Its forms work without a script, which only adds the keys.
+//! The desk as a page. Its forms work without a script, which adds the keys and keeps the scroll positions.
+//! `form` carries out what they ask for.
 //!
 //! Invariant: all text of a submission reaches the page through the template, which escapes it.
 
+mod form;
+
 use labkit_course::page::{MARKDOWN_OPTIONS, Page, Reader, without_title};
+use labkit_gradebook::signed;
 use labkit_reports::finding::{Finding, Subject};
 use labkit_text::{Language, Text, text};
 use pulldown_cmark::{Event, Parser};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Desk, DifferenceView, Refusal, Standing, SubmissionView};
+use super::{Desk, DifferenceView, ItemView, Leaving, Refusal, RubricView, Standing, SubmissionView};
+pub use form::Form;
 
 pub const STYLE: &str = include_str!("desk.css");
 pub const SCRIPT: &str = include_str!("desk.js");
-pub const SECURITY_POLICY: &str =
-    "default-src 'none'; style-src 'self'; script-src 'self'; form-action 'self'; frame-ancestors 'none'";
+/// An empty page with the style and the script, for a frame whose parent sends the forms.
+pub const FRAME: &str = include_str!("frame.html");
+pub const SECURITY_POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; \
+    form-action 'self'; frame-ancestors 'self'";
 
-const TEMPLATES: [(&str, &str); 2] =
-    [("desk", include_str!("desk.hbs")), ("files", include_str!("files.hbs"))];
+const TEMPLATES: [(&str, &str); 3] = [
+    ("desk", include_str!("desk.hbs")),
+    ("files", include_str!("files.hbs")),
+    ("rubric", include_str!("rubric.hbs")),
+];
 
 /// What a page shows besides the state of the desk.
 #[derive(Default)]
@@ -29,7 +39,9 @@ pub struct Request {
     /// What the last action has changed.
     pub notices: Vec<Text>,
     pub refusal: Option<Refusal>,
-    pub is_closed: bool,
+    /// Whether that action can have changed a grade.
+    pub has_changed: bool,
+    pub leaving: Option<Leaving>,
 }
 
 /// A field, with the student's value and the solution's.
@@ -43,17 +55,20 @@ struct Row {
 impl Desk {
     pub fn to_html(&self, request: &Request) -> String {
         let language = self.language;
-        let pending = self.pending();
-        let student =
-            if request.is_closed { None } else { request.student.as_deref().or(pending.first().copied()) };
+        let is_closed = request.leaving.is_some();
+        let student = if is_closed { None } else { request.student.as_deref().or_else(|| self.first()) };
         let view = student.and_then(|student| self.view(student));
-        let place = pending.iter().position(|other| Some(*other) == student);
-        let next = pending
-            .get(place.map_or(0, |place| (place + 1) % pending.len()))
-            .filter(|next| Some(**next) != student);
+        let group = view.as_ref().map(|view| self.group(view.student)).unwrap_or_default();
         let students = self.standings().map(|(id, standing)| {
-            json!({"id": id, "standing": standing, "word": word(standing).in_language(language), "isShown": Some(id) == student})
+            json!({
+                "id": id,
+                "standing": standing,
+                "word": word(standing).in_language(language),
+                "isShown": Some(id) == student,
+                "isInGroup": group.len() > 1 && group.contains(&id),
+            })
         });
+        let rubrics = student.map(|student| self.rubrics(student)).unwrap_or_default();
         let (problem, other) = match &request.refusal {
             Some(Refusal::Other(problem)) => (Some(problem.clone()), None),
             Some(Refusal::Contradiction { example, difference }) => (
@@ -73,14 +88,18 @@ impl Desk {
             "total": counts.right + counts.wrong + counts.open,
             "counts": counts,
             "students": Vec::from_iter(students),
-            "next": next,
+            "next": student.and_then(|student| self.next(student)),
+            "hasFacts": self.has_facts(),
+            "hasUndecided": !self.pending().is_empty(),
+            "group": (group.len() > 1).then_some(group.len()),
+            "rubrics": Vec::from_iter(rubrics.iter().map(|view| rubric(view, language))),
             "last": self.last_example(),
             "notices": Vec::from_iter(request.notices.iter().map(|notice| notice.in_language(language))),
             "problem": problem.map(|problem| problem.in_language(language).replace('`', "")),
             "warning": self.warning().map(|warning| warning.in_language(language)),
             "other": other,
-            "isClosed": request.is_closed,
-            "work": view.map(|view| submission(&view, request.marked.as_deref(), language)),
+            "isClosed": is_closed,
+            "work": view.map(|view| submission(self, &view, request.marked.as_deref())),
         });
         labkit_templates::templates(&TEMPLATES, language)
             .render("desk", &data)
@@ -102,12 +121,18 @@ pub fn word(standing: Standing) -> Text {
 }
 
 /// Says how many grades a decision makes final.
-pub fn settles(view: &SubmissionView<'_>) -> Text {
+pub fn settles(desk: &Desk, view: &SubmissionView<'_>) -> Text {
     match view.standing {
         Standing::Open => text!(
             "Your decision settles {count} grade." | "Your decision settles {count} grades.",
             count = view.settles
         ),
+        _ if desk.marks.needs_marks(view.student) => text!("The grade is pending until you have marked it."),
+        Standing::Right if desk.marks.has_deduction(view.student) => {
+            text!("Your marks make this submission wrong.")
+        }
+        Standing::Right if !desk.has_facts() => text!("It passes all checks."),
+        Standing::Wrong if !desk.has_facts() => text!("It fails some checks."),
         _ => text!("Your earlier decisions make this submission {word}.", word = word(view.standing)),
     }
 }
@@ -122,7 +147,8 @@ pub fn removal(view: &SubmissionView<'_>) -> Option<Text> {
         .then(|| text!("If you call it right, labkit stops checking the marked items for all students."))
 }
 
-fn submission(view: &SubmissionView<'_>, marked: Option<&[String]>, language: Language) -> Value {
+fn submission(desk: &Desk, view: &SubmissionView<'_>, marked: Option<&[String]>) -> Value {
+    let language = desk.language;
     let mut differences = Vec::new();
     let mut accepted = Vec::new();
     for (number, difference) in (1..).zip(&view.differences) {
@@ -143,12 +169,46 @@ fn submission(view: &SubmissionView<'_>, marked: Option<&[String]>, language: La
     }
     json!({
         "student": view.student,
-        "settles": settles(view).in_language(language),
+        "isOpen": view.standing == Standing::Open,
+        "settles": settles(desk, view).in_language(language),
         "removal": removal(view).map(|removal| removal.in_language(language)),
         "differences": differences,
         "accepted": accepted,
         "files": view.files,
         "pods": view.pods,
+    })
+}
+
+fn rubric(view: &RubricView<'_>, language: Language) -> Value {
+    let item = |ItemView { label, item, is_applied, is_applied_to_group, count }: &ItemView| {
+        json!({
+            "question": view.mark.question,
+            "pointsMax": view.mark.points_max,
+            "label": label.to_uppercase(),
+            "hasKey": label.len() == 1,
+            "name": item.name,
+            "text": item.text,
+            "points": item.points.to_string(),
+            "signed": signed(item.points),
+            "isDeduction": item.points < 0.0,
+            "isApplied": is_applied,
+            "isAppliedToGroup": is_applied_to_group,
+            "count": count,
+        })
+    };
+    let mark = view.mark;
+    json!({
+        "question": mark.question,
+        "isOfSubmission": mark.is_of_submission(),
+        "title": view.title.in_language(language).replace('`', ""),
+        "answer": view.answer,
+        "score": view.score(),
+        "items": Vec::from_iter(view.items.iter().map(item)),
+        "points": mark.points.map(|points| points.to_string()).unwrap_or_default(),
+        "pointsMax": mark.points_max,
+        "comment": mark.comment,
+        "hasOwnFields": (!mark.is_of_submission() && view.items.is_empty()) || mark.points.is_some_and(|points| points != 0.0) || !mark.comment.is_empty(),
+        "replaced": view.replaced.as_ref().map(|replaced| replaced.in_language(language)),
     })
 }
 
