@@ -111,6 +111,12 @@ test("a term runs from the roster to a released grade and a make-up", THOROUGH, 
   await assistant.page.getByLabel("Comment").fill(`Mention Raft. ${MARKUP}`);
   await assistant.page.getByLabel("Comment").blur();
   await assistant.sees(".term-answers", "Saved");
+  await assistant.page.getByLabel("Points of the new item").fill("0");
+  await assistant.page.getByLabel("New item,").fill(`Clear ${MARKUP}`);
+  await assistant.press("Add");
+  await assistant.page.getByLabel("Find in the answers").fill("consistent");
+  await assistant.press(/^Give it to those found/);
+  await assistant.sees(".term-rubric", "1 answer has it");
   await look(assistant, "answers");
 
   await staff.press("Grades");

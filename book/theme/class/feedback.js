@@ -4,7 +4,7 @@ import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { prose } from "../lab/controls.js";
 
-/** @import { Cell, Feedback } from "./protocol" */
+/** @import { Cell, Feedback, ItemFeedback } from "./protocol" */
 
 /** @type {Record<Cell["status"], string>} */
 export const STATUS_WORDS = {
@@ -18,7 +18,7 @@ export const STATUS_WORDS = {
 };
 
 /** @param {Feedback} feedback */
-export function describeFeedback({ score, parts, notes, missed, written, passed }) {
+export function describeFeedback({ score, parts, notes, adjustment, missed, written, passed }) {
   /** @param {string} title @param {string} points @param {[string, string | null][]} facts */
   const card = (title, points, facts) =>
     element(
@@ -38,12 +38,15 @@ export function describeFeedback({ score, parts, notes, missed, written, passed 
       [t("Advice"), hint],
     ]),
   );
-  const answers = written.map(({ question, points, answer, comment }) =>
-    card(question, points, [
-      [t("Answer", { context: "noun" }), answer],
-      [t("Comment"), comment],
-    ]),
+  /** @param {{ items: ItemFeedback[], comment: string }} mark @returns {[string, string][]} */
+  const reasons = ({ items, comment }) => [
+    ...items.map(({ points, text }) => /** @type {[string, string]} */ ([points, text])),
+    [t("Comment"), comment],
+  ];
+  const answers = written.map((mark) =>
+    card(mark.question, mark.points, [[t("Answer", { context: "noun" }), mark.answer], ...reasons(mark)]),
   );
+  const byHand = adjustment ? [card(t("The whole submission"), adjustment.points, reasons(adjustment))] : [];
   const passes = passed.map(({ title, points }) =>
     element("li", {}, element("span", {}, ...prose(title)), element("span", { class: "muted" }, points)),
   );
@@ -55,6 +58,7 @@ export function describeFeedback({ score, parts, notes, missed, written, passed 
     element("p", { class: "class-score" }, score),
     element("p", {}, parts.join(" ")),
     ...notes.map((note) => element("p", { class: "notice warning" }, note)),
+    ...part(t("Your instructor's marks"), byHand),
     ...part(t("Checks that did not pass"), checks),
     ...part(t("Written answers"), answers),
     ...part(t("Checks that passed"), passes.length > 0 ? [element("ul", { class: "class-list" }, ...passes)] : []),

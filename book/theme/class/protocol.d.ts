@@ -27,8 +27,25 @@ export type QuestionRequest = { lab: string; question: string };
 /** `POST staff/mark` */
 export type MarkRequest = { key: string; seen: Marking; marking: Marking };
 
-/** The points and the comment for one answer. */
-export type Marking = { points: number | null; comment: string };
+/** The points, the comment and the rubric items for one answer or submission. */
+export type Marking = {
+  points: number | null;
+  comment: string;
+  /** The names of the items. */
+  items?: Array<string>;
+};
+
+/** `POST staff/item`. Without `seen`, it adds an item under a new name, which is the reply. Without `item`, it deletes one. */
+export type ItemRequest = { lab: string; question: string; seen?: RubricItem | null; item?: RubricItem | null };
+
+/** A remark with its points, which any number of marks can have. */
+export type RubricItem = {
+  /** Identifies the item in its rubric. */
+  name: string;
+  text: string;
+  /** Negative if it takes points off. */
+  points: number;
+};
 
 /** `POST staff/exam` */
 export type ExamRequest = { lab: string; opens?: string | null; closes?: string | null };
@@ -72,6 +89,13 @@ export type GradeRequest = { key: string; lab: string };
 
 /** `POST staff/findings` */
 export type FindingsRequest = { lab: string };
+
+/** `POST staff/desk`: a form of the desk. Without fields, it asks for the first page. */
+export type DeskRequest = {
+  lab: string;
+  /** Pairs of a name and a value. */
+  fields: Array<Array<string>>;
+};
 
 /** `POST staff/release` */
 export type ReleaseRequest = { lab: string; isReleased: boolean };
@@ -231,13 +255,30 @@ export type Feedback = {
   /** How the score was computed. */
   parts: Array<string>;
   notes: Array<string>;
+  /** The instructor's mark for the whole submission. */
+  adjustment: AdjustmentFeedback | null;
   written: Array<AnswerFeedback>;
   missed: Array<CheckFeedback>;
   passed: Array<CheckFeedback>;
   command: string;
 };
 
-export type AnswerFeedback = { question: string; answer: string; points: string; comment: string };
+export type AdjustmentFeedback = {
+  /** Such as `−2`. */
+  points: string;
+  items: Array<ItemFeedback>;
+  comment: string;
+};
+
+export type ItemFeedback = { text: string; points: string };
+
+export type AnswerFeedback = {
+  question: string;
+  answer: string;
+  points: string;
+  items: Array<ItemFeedback>;
+  comment: string;
+};
 
 export type CheckFeedback = {
   title: string;
@@ -348,6 +389,7 @@ export type Question = {
   pointsMax: number;
   answers: number;
   unmarked: number;
+  rubric: Array<RubricItem>;
 };
 
 /** An item in the reply to `POST staff/answers`. */
@@ -356,6 +398,8 @@ export type WrittenAnswer = {
   text: string;
   students: Array<Named>;
   marking: Marking;
+  /** The points with those of the items, once the answer is marked. */
+  earned: number | null;
   /** The mark for an answer that the student has replaced with this one. */
   earlier: Marking | null;
 };
@@ -411,6 +455,8 @@ export type GradesRow = {
 /** The reply to `POST staff/findings`. In each list, the largest entry comes first. */
 export type Findings = {
   checks: Array<CheckFindings>;
+  /** Whether the desk groups the mistakes instead. */
+  isAtDesk: boolean;
   /** How work with full marks differs from the solution. */
   differences: Array<StudentGroup>;
 };
@@ -418,6 +464,14 @@ export type Findings = {
 export type CheckFindings = { check: string; title: Text; groups: Array<StudentGroup> };
 
 export type StudentGroup = { summary: Text; students: Array<Named> };
+
+/** The reply to `POST staff/desk`. */
+export type DeskPage = {
+  /** For the frame at `class/desk/`. */
+  html: string;
+  /** About the examples, which are saved when the instructor finishes. */
+  warnings: Array<Text>;
+};
 
 /** An item in the reply to `POST staff/changes`. */
 export type RecordedChange = { at: string; by: Text; what: Text; student: Named | null; lab: string | null };
@@ -434,7 +488,7 @@ export type ToReview = {
 };
 
 /** What resolves a concern, apart from an override. */
-export type Remedy = { kind: "mark" } | { kind: "accept"; version: string } | { kind: "withdraw" } | {
+export type Remedy = { kind: "mark" } | { kind: "adjust" } | { kind: "accept"; version: string } | { kind: "withdraw" } | {
   kind: "decide";
   doubt: Doubt;
   /** The id of the question. */
@@ -483,6 +537,7 @@ export type StaffCalls = {
   questions: { request: Empty; reply: Array<Question> };
   answers: { request: QuestionRequest; reply: Array<WrittenAnswer> };
   mark: { request: MarkRequest; reply: Empty };
+  item: { request: ItemRequest; reply: string };
   moved: { request: Empty; reply: Empty };
   exam: { request: ExamRequest; reply: Empty };
   sitting: { request: SittingRequest; reply: Empty };
@@ -498,6 +553,7 @@ export type StaffCalls = {
   grades: { request: Empty; reply: Grades };
   feedback: { request: GradeRequest; reply: Feedback };
   findings: { request: FindingsRequest; reply: Findings };
+  desk: { request: DeskRequest; reply: DeskPage };
   release: { request: ReleaseRequest; reply: Empty };
   changes: { request: Empty; reply: Array<RecordedChange> };
   reviews: { request: Empty; reply: Array<ToReview> };

@@ -91,6 +91,15 @@ export class Staff {
     return reply;
   }
 
+  /**
+   * Sends a form of the desk. It has no time limit, because the last one waits for replays.
+   * @param {string} lab @param {string[][]} fields @returns {Promise<StaffCalls["desk"]["reply"]>}
+   */
+  async submitAtDesk(lab, fields) {
+    const body = JSON.stringify({ lab, fields });
+    return read(await request(this.#token, "staff/desk", { method: "POST", body, signal: null }));
+  }
+
   async showChange() {
     this.changes++;
     await this.refresh().catch(() => {});

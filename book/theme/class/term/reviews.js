@@ -5,6 +5,7 @@ import { element } from "../../book/page.js";
 import { button, prose } from "../../lab/controls.js";
 import { nameList, withId } from "../fields.js";
 import { showFailure } from "../parts.js";
+import { deskButton } from "./desk.js";
 import { showGrade } from "./grade.js";
 import { rowButton, Table, toolbar } from "./table.js";
 
@@ -89,7 +90,8 @@ function choices(staff, { lab, isSettled }, { doubt, question, readings, decisio
     const forAll = alike.length > 1 && !isSettled ? choose(t("For all {count}", { count: alike.length }), alike) : "";
     return element("div", { class: "term-actions" }, one, forAll);
   });
-  return element("div", { class: "term-readings" }, ...lines);
+  const desk = doubt === "undecided-differences" ? deskButton(staff, () => lab, "small primary") : "";
+  return element("div", { class: "term-readings" }, desk, ...lines);
 }
 
 /** @param {string} text */
@@ -102,6 +104,7 @@ function actions(staff, { id, lab, students, remedy, isSettled }) {
     rowButton(`${id} ${label}`, label, () => act().catch(showFailure), classes);
   const settle = () => staff.post("settle", { ids: [id], isSettled: !isSettled });
   if (isSettled) return [action(t("Reopen"), settle)];
+  if (remedy?.kind === "adjust") return [deskButton(staff, () => lab, "small primary")];
   const [student] = students;
   const key = students.length === 1 && student.key;
   if (!key) return [action(t("Leave as it is"), settle)];
