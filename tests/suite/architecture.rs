@@ -256,6 +256,7 @@ const DIRECT_WRITERS: &[&str] = &[
     "kit/class/src/folder/mod.rs",
     "kit/class/src/folder/sources.rs",
     "kit/grader/src/acceptance.rs",
+    "kit/grader/src/desk/examples.rs",
     "kit/grader/src/out_folder/removal.rs",
     "kit/grader/src/results/lab_folder.rs",
     "kit/grader/src/results/mod.rs",

@@ -61,16 +61,14 @@ fn edit_row(home: &Home, text: &str, edit: impl Fn(&str) -> String) {
 }
 
 #[test]
-fn an_item_changes_the_grades_of_a_student_or_a_group_and_outlasts_no_resubmission() {
+fn an_item_changes_the_grades_of_a_student_or_a_group_and_a_resubmission_asks_about_it() {
     let home = class(LAB);
-    at_desk(&home, "s ara\nm -1 No <b>README\ns chan\ng +3 A typo in the task\nm -9 Too much\nr\nl\n")
-        .out_has(&[
-            "gave “A typo in the task” to 2 submissions",
-            "between -4 and 4",
-            "you can only mark its submissions by hand",
-            "ara  wrong\nbomi  right",
-            "ara  3/4  −1 by hand: No <b>README",
-        ]);
+    at_desk(&home, "s ara\nm -1 No <b>README\ns chan\ng +3 A typo in the task\nr\nl\n").out_has(&[
+        "gave “A typo in the task” to 2 submissions",
+        "you can only mark its submissions by hand",
+        "ara  wrong\nbomi  right",
+        "ara  3/4  −1 by hand: No <b>README",
+    ]);
     assert_eq!(scores(&home), "3 4 4 4");
     assert!(home.read("out/feedback/ara.html").contains("No &lt;b&gt;README"));
 
@@ -104,23 +102,37 @@ fn manifests_answer_a_written_question() {
     home.run(&GRADE).exits_with(0).out_has(&["names the item `lables`"]);
     assert_eq!(scores(&home), "7 7 - -");
 
-    at_desk(&home, "m a\nn\n= style 4.5 Almost\n");
+    at_desk(&home, "m a\nn\n= style 6\n= style 4.5 Almost\n").out_has(&["between 0 and 5"]);
     assert_eq!(scores(&home), "7 7 5 6.5");
 
     // The kept copies are the same answers.
     std::fs::remove_dir_all(home.path().join("class/ara")).unwrap();
     home.write("menu/lab.yaml", home.read("menu/lab.yaml").replace("Tea costs 4", "The price of tea"));
-    home.write("class/dana/menu.yaml", MODEL);
+    home.write("class/dana/menu.yaml", MODEL.replace('4', "5"));
     home.run(&GRADE).exits_with(0).err_has(&["earlier submissions are graded again"]);
     assert_eq!(scores(&home), "7 7 5 -");
 }
 
-#[test]
-fn a_killed_desk_loses_neither_its_marks_nor_its_examples() {
+fn drafted_lab() -> Home {
     let home = Home::new();
     home.write("model.yaml", MODEL);
     let cluster = "{etcd: {members: 1}, apiServer: {}}";
     home.run(&["new", "lab", "menu", "--solution", "model.yaml", "--cluster", cluster]).exits_with(0);
+    home
+}
+
+#[test]
+fn the_desk_warns_of_a_name_that_stays_in_an_example() {
+    let home = drafted_lab();
+    home.write("class/ara/menu.yaml", MODEL.replace("menu", "list"));
+    home.write("class/menu/menu.yaml", MODEL.replace('4', "8"));
+    at_desk(&home, "s ara\nw 1\ns menu\nw 1\n")
+        .err_has(&["wrong/example-2: the files contain the student's name"]);
+}
+
+#[test]
+fn a_killed_desk_loses_neither_its_marks_nor_its_examples() {
+    let home = drafted_lab();
     add_students(&home);
     let listed = home.run(&GRADE).exits_with(0).out_has(&["open the desk"]);
     assert!(!listed.out.contains("most frequent") && home.read("out/report.html").contains("open the desk"));

@@ -98,7 +98,7 @@ pub(super) fn change_item(staff: &Staff<'_>, request: ItemRequest) -> Result<Str
     let answer = overview.answers.iter().find(|answer| answer.lab == lab && answer.question == question);
     let answer = answer.ok_or_else(Refusal::not_found)?;
     if let Some(item) = &item {
-        item.validate(answer.points_max).map_err(Refusal::invalid)?;
+        item.validate(&question, answer.points_max).map_err(Refusal::invalid)?;
     }
     let what = match (&item, &seen) {
         (Some(item), _) => item.describe_change(),

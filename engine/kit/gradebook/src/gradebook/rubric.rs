@@ -7,6 +7,7 @@ use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::written::validate_points;
 use super::{AnswerSheet, Marking, StoredGradebook};
 
 const KEY_PREFIX: &str = "rubric:";
@@ -39,15 +40,12 @@ impl Rubric<'_> {
 }
 
 impl RubricItem {
-    /// Checks an item that a person has entered for a rubric with this maximum.
-    pub fn validate(&self, most: u32) -> Result<(), Text> {
+    /// Checks an item that a person has entered for a question with this maximum, or for a whole submission.
+    pub fn validate(&self, question: &str, most: u32) -> Result<(), Text> {
         if self.text.trim().is_empty() || self.text.chars().count() > TEXT_LENGTH_MAX {
             return Err(text!("An item needs a text of at most {TEXT_LENGTH_MAX} characters."));
         }
-        if !(0.0..=f64::from(most)).contains(&self.points.abs()) {
-            return Err(text!("The points must be between {least} and {most}.", least = -i64::from(most)));
-        }
-        Ok(())
+        validate_points(self.points, question, -i64::from(most)..=i64::from(most))
     }
 
     /// Says that the item was added or changed.

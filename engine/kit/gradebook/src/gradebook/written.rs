@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use labkit_files::{Access, replace};
@@ -89,10 +90,7 @@ impl Marking {
 
     /// Checks the points and the comment that a person has entered for a question, or for [`WHOLE_SUBMISSION`].
     pub fn validate(&self, question: &str, most: u32) -> Result<(), Text> {
-        let least = if question == WHOLE_SUBMISSION { -i64::from(most) } else { 0 };
-        if self.points.is_some_and(|points| !(least as f64..=f64::from(most)).contains(&points)) {
-            return Err(text!("The points must be between {least} and {most}."));
-        }
+        validate_points(self.points.unwrap_or(0.0), question, 0..=i64::from(most))?;
         if self.comment.chars().count() > COMMENT_LENGTH_MAX {
             return Err(text!("A comment can have at most {COMMENT_LENGTH_MAX} characters."));
         }
@@ -331,6 +329,15 @@ impl AnswerSheet {
         let file = AnswerSheet::FILE;
         (count > 0).then(|| text!("{file}: the points in some rows ({count}) no longer count, because the answer was replaced or the key was edited"))
     }
+}
+
+/// The points for a whole submission have no range, because decisions at the desk still change the maximum of the checks.
+pub(super) fn validate_points(points: f64, question: &str, range: RangeInclusive<i64>) -> Result<(), Text> {
+    let (least, most) = range.into_inner();
+    if question == WHOLE_SUBMISSION || (least as f64..=most as f64).contains(&points) {
+        return Ok(());
+    }
+    Err(text!("The points must be between {least} and {most}."))
 }
 
 fn key(prefix: char, parts: [&str; 3]) -> String {

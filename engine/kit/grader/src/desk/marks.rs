@@ -168,13 +168,13 @@ impl HandMarks {
             }
             MarkEdit::Add { text, points } => {
                 let item = RubricItem { name: sheet.free_item_name(rubric), text, points };
-                item.validate(shown.points_max)?;
+                item.validate(question, shown.points_max)?;
                 sheet.set_item(rubric, &item);
                 self.edit(sheet, students, question, MarkEdit::Apply(item.name))
             }
             MarkEdit::Change(item) => {
                 find(&item.name)?;
-                item.validate(shown.points_max)?;
+                item.validate(question, shown.points_max)?;
                 sheet.set_item(rubric, &item);
                 Ok(item.describe_change())
             }
