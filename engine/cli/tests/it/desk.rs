@@ -89,7 +89,7 @@ fn a_contradiction_shows_both_submissions_and_one_action_accepts_the_draft() {
 }
 
 #[test]
-fn one_value_can_be_an_exception_to_an_earlier_decision() {
+fn thorough_one_value_can_be_an_exception_to_an_earlier_decision() {
     let home = class();
     home.write("class/low/menu.yaml", MODEL.replace('4', "3"));
     let drafted = home.read("menu/lab.yaml");
@@ -107,6 +107,36 @@ fn one_value_can_be_an_exception_to_an_earlier_decision() {
     home.run(&["lint", "menu"]).exits_with(0);
     at_desk(&home, "u\nu\n");
     assert_eq!(points(&home)[3], "low 1");
+}
+
+#[test]
+fn a_namespace_that_no_manifest_defines_can_be_a_mistake() {
+    let home = class();
+    let in_shop = MODEL.replace("name: menu", "name: menu, namespace: shop");
+    home.write("class/lost/menu.yaml", &in_shop);
+    home.write(
+        "class/own/menu.yaml",
+        format!("{{apiVersion: v1, kind: Namespace, metadata: {{name: shop}}}}\n---\n{in_shop}"),
+    );
+    at_desk(&home, "s lost\nw 1\n")
+        .out_has(&["New check: The manifests define the namespaces that they use"]);
+    assert_eq!(points(&home)[3..6], ["lost 1", "name -", "own 2"]);
+}
+
+#[test]
+fn thorough_a_document_that_cannot_be_applied_is_a_difference() {
+    let home = class();
+    home.write(
+        "class/old/menu.yaml",
+        format!(
+            "{MODEL}---\napiVersion: rbac.authorization.k8s.io/v1beta1\nkind: Role\nmetadata: {{name: a}}\n"
+        ),
+    );
+    home.write("class/torn/menu.yaml", format!("{MODEL}---\napiVersion: v1\nkind: [Pod\n"));
+    at_desk(&home, "s old\nw 1\n")
+        .out_has(&["menu.yaml:8 is not applied", "New check: The cluster accepts all manifests"]);
+    assert_eq!(points(&home)[4..], ["old 1", "same 2", "torn 1"]);
+    home.run(&["lint", "menu"]).exits_with(0);
 }
 
 #[test]

@@ -169,6 +169,7 @@ verbs! {
         /// Checks that objects are as they were at the start of the task.
         "unchanged" unchanged: unchanged::UnchangedCheck,
         /// `applied: all`: the cluster has refused none of the manifests that the student has submitted.
+        /// `applied: namespaces`: they define each new namespace that they use.
         "applied" applied: applied::Applied,
         /// Runs steps in a copy of the cluster, and checks what follows.
         "trial" trial: trial::TrialCheck,

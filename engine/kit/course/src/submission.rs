@@ -65,6 +65,9 @@ pub struct Submission {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(skip)]
     pub files: SubmittedFiles,
+    /// The documents of submitted manifests that are no valid objects, each with its reason.
+    #[serde(skip)]
+    pub unapplied: Vec<Text>,
 }
 
 /// `Submission`, the kind of this file.
@@ -264,6 +267,7 @@ impl Submission {
             expect: None,
             equivalent: Vec::new(),
             files: SubmittedFiles::new(),
+            unapplied: Vec::new(),
         }
     }
 

@@ -4,7 +4,7 @@ use labkit_course::Submission;
 use labkit_notation::objects::ObjectRef;
 use labkit_reports::finding::{Datum, Fact, Subject};
 use labkit_reports::report::{Report, StepReport};
-use labkit_steps::Step;
+use labkit_steps::{Apply, Step};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -76,9 +76,8 @@ fn manifest_results<'a>(report: &Report, script: &'a Script) -> Vec<(&'a Step, S
 }
 
 pub(crate) fn add_created_namespaces(report: &mut Report, script: &Script) {
-    for (step, result) in manifest_results(report, script) {
-        if let Some(namespace) = step.apply.as_ref().and_then(|apply| apply.created_namespace(&result.output))
-        {
+    for (_, result) in manifest_results(report, script) {
+        if let Some(namespace) = Apply::created_namespace(&result.output) {
             report
                 .warnings
                 .push(text!("no manifest defines the namespace {namespace}, so labkit has created it"));

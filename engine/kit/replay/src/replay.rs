@@ -123,6 +123,7 @@ impl Script {
         observed.retain(|id, _| live_questions().any(|question| question.id == *id));
         run.observe(observed, submission.played.as_ref().map(|played| played.lab_version.clone()));
         run.set_submitted_files(submission.files.clone());
+        run.set_unapplied(submission.unapplied.clone());
         for (question, tries) in submission.played.iter().flat_map(|played| &played.tries) {
             run.change_try_log(question, |log| log.recorded = tries.counted);
         }

@@ -67,10 +67,7 @@ fn assemble(mut upload: UploadFiles, path: &Path, beside: &[OsString], lab: &Lab
 
 /// Says what is not applied, broken files first.
 fn notes(homework: &Homework) -> Vec<Text> {
-    let problems = homework.problems.iter().map(|problem| {
-        let place = format!("{}:{}", problem.file, problem.line);
-        text!("{place} is not applied: {error}", error = problem.message)
-    });
+    let problems = homework.problems.iter().map(Homework::note_on);
     let mut notes: Vec<Text> = problems.chain(homework.notes.iter().cloned()).collect();
     let more = notes.len().saturating_sub(NOTES_MAX);
     notes.truncate(NOTES_MAX);

@@ -41,6 +41,12 @@ impl Homework {
         Homework { submission: Submission::new(&lab.metadata.name), problems: Vec::new(), notes: Vec::new() }
     }
 
+    /// Says that a file or a document cannot be read.
+    pub fn note_on(problem: &Diagnostic) -> Text {
+        let place = format!("{}:{}", problem.file, problem.line);
+        text!("{place} is not applied: {error}", error = problem.message)
+    }
+
     /// Whether students can apply manifests in a lab.
     pub fn is_taken_by(lab: &Lab) -> bool {
         let allowed = &lab.submission.allow;
@@ -68,10 +74,12 @@ impl Homework {
             // The overlay of a task counts there, even if that of a later task builds on it.
             let users = if task.is_some() { &part } else { files };
             let Manifests { objects, problems, notes, .. } = Manifests::read_part(&part, users, files);
+            homework.submission.unapplied.extend(problems.iter().map(Homework::note_on));
             homework.problems.extend(problems);
             homework.notes.extend(notes);
             for object in objects {
                 if let Err(note) = add_steps(lab, task, object, &mut steps_by_task) {
+                    homework.submission.unapplied.push(note.clone());
                     homework.notes.push(note);
                 }
             }

@@ -15,9 +15,12 @@ use crate::objects::{Object, Origin, find};
 const TRIAL_JOB: &str = "trial";
 
 pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
-    let title = text!("The cluster accepts all manifests");
-    let mut goals =
-        vec![Goal::without_subject("applied", title, json!({"applied": "all"})).into_guard().into_fact()];
+    let applied =
+        |id, title, what| Goal::without_subject(id, title, json!({"applied": what})).into_guard().into_fact();
+    let mut goals = vec![
+        applied("applied", text!("The cluster accepts all manifests"), "all"),
+        applied("namespaces", text!("The manifests define the namespaces that they use"), "namespaces"),
+    ];
     for workload in task.objects.iter().filter(|object| object.pod_spec().is_some()) {
         let is_written = workload.origin != Origin::Given;
         if workload.kind == "CronJob" {

@@ -19,6 +19,9 @@ use self::anonymous::without_names;
 use crate::own_submission::{RecordError, Role, extract_sources};
 use crate::record::record;
 
+const INVALID_DOCUMENT: &str =
+    "---\n# In place of the documents that could not be applied.\napiVersion: v1\nkind: ''\n";
+
 /// A submission as it was graded.
 pub struct StudentWork {
     pub submission: Submission,
@@ -101,6 +104,7 @@ impl Example {
             Submission { steps: submission.steps.iter().map(self_contained).collect(), ..submission };
         let mut warnings = Vec::new();
         if let Some(anonymous) = without_names(&submission, &names) {
+            let anonymous = Submission { unapplied: submission.unapplied.clone(), ..anonymous };
             if grade(lab, &anonymous, &options).failed() == report.failed() {
                 submission = anonymous;
             } else {
@@ -163,6 +167,12 @@ fn manifest_files(lab: &LabFolder, submission: &Submission) -> BTreeMap<String, 
             content.push_str("---\n");
         }
         content.push_str(&to_compact_yaml(object));
+    }
+    // The check `applied` must give the example the same verdict. The student's own text may have a name.
+    if let Some(content) = files.values_mut().next_back()
+        && !submission.unapplied.is_empty()
+    {
+        content.push_str(INVALID_DOCUMENT);
     }
     files
 }

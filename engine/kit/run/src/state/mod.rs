@@ -114,6 +114,8 @@ struct State {
     /// In the replay of a live lab: the version of that lab.
     played_version: Option<String>,
     submitted_files: SubmittedFiles,
+    /// Why some documents of the submitted manifests have no step.
+    unapplied: Vec<Text>,
     /// The checks of finished tasks that have not passed, by `task/check`.
     failed_checks: BTreeMap<String, FailedCheck>,
     /// The records during which Raft messages were held.
@@ -448,6 +450,14 @@ impl Run {
 
     pub fn set_submitted_files(&self, files: SubmittedFiles) {
         self.state.lock().submitted_files = files;
+    }
+
+    pub fn set_unapplied(&self, reasons: Vec<Text>) {
+        self.state.lock().unapplied = reasons;
+    }
+
+    pub fn unapplied(&self) -> Vec<Text> {
+        self.state.lock().unapplied.clone()
     }
 
     /// Returns `None` if the work has not come with files, as in a live lab.

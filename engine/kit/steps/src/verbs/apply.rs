@@ -8,7 +8,6 @@ use http::{Method, StatusCode};
 use labkit_api::patch::apply_patch;
 use labkit_api::{Object, Resource, Status};
 use labkit_cluster::client::{Client, DeleteOptions, Error, PatchKind};
-use labkit_notation::manifests::namespace_of;
 use labkit_notation::objects::{is_built_in, resource};
 use labkit_run::StepResult;
 use labkit_run::state::Run;
@@ -28,6 +27,9 @@ const PREPARATION_TIME: Duration = Duration::from_secs(1);
 
 /// How long a forced apply waits for the old object to disappear: twice the default grace period of a pod.
 const DELETION_SECONDS_MAX: u32 = 60;
+
+/// Ends the line of output for a namespace that no manifest defines.
+const CREATED_BY_LABKIT: &str = " created by labkit";
 
 /// `apply: {file: web.yaml}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -94,11 +96,9 @@ impl StepVerb for Apply {
 }
 
 impl Apply {
-    /// Returns the namespace that labkit has created for the step, given the step's output.
-    pub fn created_namespace(&self, output: &str) -> Option<String> {
-        let namespace = namespace_of(self.0.manifest.as_ref()?);
-        let is_created = self.0.create_namespace && output.starts_with(&namespace_created(&namespace));
-        is_created.then_some(namespace)
+    /// Returns the namespace that labkit has created for a step, given the step's output.
+    pub fn created_namespace(output: &str) -> Option<&str> {
+        output.lines().find_map(|line| line.strip_prefix("namespace/")?.strip_suffix(CREATED_BY_LABKIT))
     }
 
     /// Prefixes an error with the file and the line of a field, if the object is from a folder of manifests.
@@ -119,10 +119,6 @@ fn refused_field(error: &Error) -> String {
     of_cause.or_else(unknown).unwrap_or_default().to_owned()
 }
 
-fn namespace_created(name: &str) -> String {
-    format!("namespace/{name} created")
-}
-
 /// Creates a namespace unless it exists, and returns the line of output if it has. A refusal is not reported here, because
 /// the API server then also refuses the object.
 async fn create_missing_namespace(client: &Client, name: &str) -> Option<String> {
@@ -139,7 +135,7 @@ async fn create_missing_namespace(client: &Client, name: &str) -> Option<String>
     let namespace = Object::from_value(manifest).expect("a valid object");
     let is_created = client.create(&namespaces, &namespace).await.is_ok();
     tokio::time::sleep(PREPARATION_TIME).await;
-    is_created.then(|| namespace_created(name))
+    is_created.then(|| format!("namespace/{name}{CREATED_BY_LABKIT}"))
 }
 
 /// Like `kubectl apply --force`: an object that cannot be changed is deleted and created again. Unlike kubectl, it deletes
