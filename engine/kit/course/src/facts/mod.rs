@@ -52,6 +52,9 @@ pub struct Facts {
 pub struct Decision {
     /// The folder of the lab that has the submission, such as `right/example-1`.
     pub example: String,
+    /// A hash of the submission.
+    #[serde(default)]
+    pub work: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mistakes: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -74,8 +77,9 @@ impl Decision {
     }
 }
 
-fn hash_of(fields: &Value) -> String {
-    format!("{:x}", fnv1a(fields.to_string().as_bytes()))
+/// Identifies a value in `facts.yaml` without showing it.
+pub fn hash_of(value: &Value) -> String {
+    format!("{:x}", fnv1a(value.to_string().as_bytes()))
 }
 
 /// What a difference means for a grade.

@@ -183,6 +183,9 @@ impl SolvedTask<'_> {
         proposed.retain(|goal| assignment::is_about_work(goal, self.objects));
         let mut goals = self.confirmed(proposed)?;
         assignment::require_running(self, &goals)?;
+        // A fact that only repeats a check would cost its points twice.
+        let checks: Vec<Value> = goals.iter().filter(|goal| !goal.is_optional).map(Goal::check).collect();
+        goals.retain(|goal| !goal.is_optional || !checks.contains(&goal.check()));
         outcomes::make_helper_pods_optional(&mut goals, self.objects);
         let of_values = assignment::of_values(self, &goals)?;
         goals.extend(of_values);

@@ -47,6 +47,7 @@ impl Desk {
         let group = if mistakes.is_empty() { "right" } else { "wrong" };
         let mut decision = Decision { example: self.free_example(group), ..Decision::default() };
         for deviation in &work.deviations {
+            decision.work.clone_from(&deviation.work);
             let is_right = !mistakes.contains(&deviation.id);
             if let Some(exception) = self.exception(deviation, is_right)? {
                 decision.exceptions.push(exception);

@@ -103,9 +103,9 @@ fn wanted_checks(present: &[Value], earlier: &Facts, facts: &mut Facts) -> Resul
 }
 
 /// A check that holds from the start follows another one, so that no work earns nothing. If that one is gone, it follows the
-/// first that is left.
+/// first visible one that is left.
 fn with_valid_order(mut checks: Vec<Value>) -> Option<Vec<Value>> {
-    let first = checks.iter().position(|check| check.get("after").is_none())?;
+    let first = checks.iter().position(|check| check.get("after").is_none() && check["withheld"] != true)?;
     checks[..=first].rotate_right(1);
     let ids: Vec<Value> = checks.iter().map(|check| check["id"].clone()).collect();
     for (index, check) in checks.iter_mut().enumerate() {

@@ -25,6 +25,7 @@ mod view;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use labkit_course::page::{Page, Reader, without_title};
 use labkit_course::{Facts, LabFolder, Ruling};
 use labkit_gradebook::GradedLab;
 use labkit_reports::report::{Deviation, GradedSubmission, Outcome, Work};
@@ -113,7 +114,7 @@ impl Desk {
             folder,
             results,
             title: lab.lab.title.clone(),
-            task: lab.readme_in(language).cloned().unwrap_or_default(),
+            task: lab.readme_in(language).map(|page| prose_of(page)).unwrap_or_default(),
             language,
             checks,
             facts,
@@ -183,4 +184,11 @@ fn failed_checks(graded: &GradedSubmission) -> Vec<Deviation> {
         });
     }
     deviations
+}
+
+/// Returns a page without its title and its directives.
+fn prose_of(page: &str) -> String {
+    let blocks = Page::parse(page).blocks_for(Reader::Terminal { commands: true });
+    let prose = without_title(&blocks).iter().filter(|block| block.directive().is_none());
+    prose.map(|block| &*block.source).collect()
 }

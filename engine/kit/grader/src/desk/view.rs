@@ -124,13 +124,9 @@ impl Desk {
             title,
             finding,
             standing,
-            is_marked: standing == Standing::Wrong || self.costs_points(deviation),
+            is_marked: standing == Standing::Wrong || deviation.costs_points(&self.checks),
             count,
         }
-    }
-
-    fn costs_points(&self, deviation: &Deviation) -> bool {
-        deviation.consequences.iter().chain([&deviation.id]).any(|id| self.checks.contains(id))
     }
 
     fn standing_of(&self, deviation: &Deviation) -> Standing {
@@ -154,7 +150,8 @@ impl Desk {
         let mut class = Vec::new();
         for (student, work) in &self.class {
             let open = work.deviations.iter().filter(|deviation| self.ruling(deviation) == Ruling::Open);
-            let failures = work.deviations.iter().filter(|deviation| self.costs_points(deviation)).count();
+            let failures =
+                work.deviations.iter().filter(|deviation| deviation.costs_points(&self.checks)).count();
             class.push(Open {
                 student,
                 ids: open.map(|deviation| deviation.id.as_str()).collect(),

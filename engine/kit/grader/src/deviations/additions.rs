@@ -3,6 +3,7 @@
 use labkit_api::json::Json;
 use labkit_course::{PART_OF, Submission};
 use labkit_lint::effect::{without_defaults, without_templates, written};
+use labkit_notation::manifests::Origin;
 use labkit_notation::objects::ObjectRef;
 use labkit_reports::finding::{Datum, Fact, Finding};
 use labkit_reports::report::Deviation;
@@ -28,18 +29,17 @@ pub(super) fn between(
     alias: &str,
     selection: &Value,
     submission: &Submission,
+    solution: &Submission,
 ) -> Vec<Deviation> {
     let (Some(model), Some(manifest)) = (written(wanted), written(own)) else { return Vec::new() };
     let model = without_defaults(&model);
     let manifest = without_defaults(&manifest);
     let mut additions = Vec::new();
-    collect(&["spec"], &[&model["spec"]], &manifest["spec"], &mut additions);
+    // A default that the solution spells out has a fact of its own.
+    let spelled = source_of(wanted, solution).map_or(&Value::Null, |(object, _)| &object["spec"]);
+    collect(&["spec"], &[&model["spec"], spelled], &manifest["spec"], &mut additions);
     additions.truncate(ADDITIONS_MAX);
-    let source = submission
-        .steps
-        .iter()
-        .filter_map(Step::found_object)
-        .find(|(object, _)| object["kind"] == own["kind"] && object.name() == own.name());
+    let source = source_of(own, submission);
     let deviation = |Addition { fields, value }: &Addition<'_>| {
         let field = *fields.last().expect("a path has a field");
         let word = field.to_ascii_lowercase();
@@ -62,6 +62,12 @@ pub(super) fn between(
         }
     };
     additions.iter().map(deviation).collect()
+}
+
+/// Returns the manifest of a stored object.
+fn source_of<'a>(stored: &Value, submission: &'a Submission) -> Option<(&'a Value, &'a Origin)> {
+    let mut manifests = submission.steps.iter().filter_map(Step::found_object);
+    manifests.find(|(object, _)| object["kind"] == stored["kind"] && object.name() == stored.name())
 }
 
 /// `models` are the solution's values at this place, one for each of its containers.

@@ -7,7 +7,7 @@ mod own_value;
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_api::json::Json;
-use labkit_course::{Facts, LabFolder, PART_OF, Ruling, Submission};
+use labkit_course::{Facts, LabFolder, PART_OF, Ruling, Submission, hash_of};
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::written::written;
 use labkit_objects::Object;
@@ -61,11 +61,13 @@ impl Model {
         let results = graded.checks().chain(of_facts).filter(in_task).map(|(_, check)| check);
         let mut failed: Vec<&CheckReport> =
             results.filter(|check| check.verdict == Verdict::Failed).collect();
-        for alias in self.chosen.keys().filter(|alias| !chosen.contains_key(*alias)) {
+        let missing: Vec<&String> = self.chosen.keys().filter(|alias| !chosen.contains_key(*alias)).collect();
+        for alias in &missing {
             let following: Vec<&CheckReport> =
-                failed.extract_if(.., |check| self.uses(&check.id, alias)).collect();
+                failed.iter().copied().filter(|check| self.uses(&check.id, alias)).collect();
             work.deviations.extend(self.missing_object(alias, &following, is_check));
         }
+        failed.retain(|check| !missing.iter().any(|alias| self.uses(&check.id, alias)));
         let is_detail = |id: &str| {
             self.facts().lineage(id).skip(1).any(|whole| failed.iter().any(|check| check.id == whole))
         };
@@ -76,10 +78,19 @@ impl Model {
         }
         for (alias, own) in &chosen {
             let Some(wanted) = self.chosen.get(alias) else { continue };
-            let mut added = additions::between(wanted, own, alias, &self.selection(alias), submission);
+            let mut added = additions::between(
+                wanted,
+                own,
+                alias,
+                &self.selection(alias),
+                submission,
+                &self.lab.solution,
+            );
             added.retain(|new| self.facts().find(&new.id).is_none());
             work.deviations.append(&mut added);
         }
+        let hash = hash_of(&json!(submission.steps));
+        work.deviations.iter_mut().for_each(|deviation| deviation.work.clone_from(&hash));
         work.pods = pods(objects);
         report.bugs.clone()
     }
@@ -134,7 +145,7 @@ impl Model {
             finding: following.first()?.finding.clone(),
             consequences,
             new_fact,
-            value: None,
+            ..Deviation::default()
         })
     }
 }
@@ -169,6 +180,19 @@ fn pods(objects: Vec<Value>) -> Vec<[String; 3]> {
 
 /// Returns what the decisions say about a difference. `checks` are the ids of those in `lab.yaml`.
 pub(crate) fn ruling<'a>(facts: &'a Facts, checks: &[String], deviation: &Deviation) -> Ruling<'a> {
+    let ruling = ruling_for_class(facts, checks, deviation);
+    // New checks can give the aliases other objects, so that a decided submission shows the same work as other differences.
+    match facts.decisions.iter().find(|decision| !decision.work.is_empty() && decision.work == deviation.work)
+    {
+        Some(decision) if ruling == Ruling::Open && deviation.costs_points(checks) => {
+            Ruling::Mistake(Some(decision))
+        }
+        Some(decision) if ruling == Ruling::Open => Ruling::Accepted(decision),
+        _ => ruling,
+    }
+}
+
+fn ruling_for_class<'a>(facts: &'a Facts, checks: &[String], deviation: &Deviation) -> Ruling<'a> {
     // A check that only forbids some values leaves the others free.
     let is_check = |id: &str| {
         checks.iter().any(|check| check == id) && facts.exceptions_of(id).iter().all(|value| value.is_right)

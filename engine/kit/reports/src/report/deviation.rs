@@ -15,6 +15,8 @@ pub struct Deviation {
     /// What the solution does.
     pub title: Text,
     pub finding: Finding,
+    /// A hash of the submission.
+    pub work: String,
     /// The checks that fail as a result, and that lapse if it is accepted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub consequences: Vec<String>,
@@ -24,6 +26,13 @@ pub struct Deviation {
     /// What the submission has instead, if the fact is about a field.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<OwnValue>,
+}
+
+impl Deviation {
+    /// Whether it fails one of these checks.
+    pub fn costs_points(&self, checks: &[String]) -> bool {
+        self.consequences.iter().chain([&self.id]).any(|id| checks.contains(id))
+    }
 }
 
 /// The value of a field in a submission.

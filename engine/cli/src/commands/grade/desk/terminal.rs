@@ -2,7 +2,6 @@
 
 use std::io::BufRead;
 
-use labkit_course::page::{Page, Reader};
 use labkit_grader::desk::page::{contradiction, removal, settles, word};
 use labkit_grader::desk::{Action, Desk, Done, Leaving, Listing, Refusal, Standing, SubmissionView};
 use labkit_reports::finding::Finding;
@@ -152,7 +151,7 @@ fn show_more(screen: &Screen, desk: &Desk, verb: &str, view: Option<&SubmissionV
     match (verb, view) {
         ("f", Some(view)) => view.files.iter().for_each(|file| print_file(screen, file, false)),
         ("p", Some(view)) => view.pods.iter().for_each(|pod| screen.print(format!("  {}", pod.join("  ")))),
-        ("t", _) => screen.print(Page::parse(desk.task()).markdown_for(Reader::Terminal { commands: true })),
+        ("t", _) => screen.print(desk.task()),
         ("l", _) => desk.standings().for_each(|(student, standing)| {
             screen.print(Text::joined([&Text::plain(student), &word(standing)], "  "))
         }),

@@ -5,7 +5,7 @@
 
 mod form;
 
-use labkit_course::page::{MARKDOWN_OPTIONS, Page, Reader, without_title};
+use labkit_course::page::MARKDOWN_OPTIONS;
 use labkit_gradebook::signed;
 use labkit_reports::finding::{Finding, Subject};
 use labkit_text::{Language, Text, text};
@@ -221,11 +221,8 @@ fn rows(subject: &Subject, language: Language) -> impl Iterator<Item = Row> {
 }
 
 /// HTML in the lab's page is shown as text.
-fn task_html(page: &str) -> String {
-    let blocks = Page::parse(page).blocks_for(Reader::Terminal { commands: true });
-    let prose = without_title(&blocks).iter().filter(|block| block.directive().is_none());
-    let markdown: String = prose.map(|block| &*block.source).collect();
-    let events = Parser::new_ext(&markdown, MARKDOWN_OPTIONS).map(|event| match event {
+fn task_html(markdown: &str) -> String {
+    let events = Parser::new_ext(markdown, MARKDOWN_OPTIONS).map(|event| match event {
         Event::Html(html) | Event::InlineHtml(html) => Event::Text(html),
         other => other,
     });
