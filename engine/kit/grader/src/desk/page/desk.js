@@ -85,7 +85,8 @@ document.addEventListener("keydown", (event) => {
   event.preventDefault();
   control.closest("details")?.setAttribute("open", "");
   control.focus();
-  if (control.matches("button, [type=checkbox]")) control.click();
+  if (control instanceof HTMLInputElement && control.type !== "checkbox") control.select();
+  else control.click();
 });
 
 document.addEventListener("focusin", ({ target }) => {
