@@ -128,6 +128,10 @@ fn smallest(objects: &[Object], usage: Usage) -> Value {
     }
     if usage == Usage::Homework {
         cluster["preset"] = json!("local");
+        // Students load their own images into their clusters, and then often forbid pulling them.
+        if objects.iter().any(|object| !unknown_images(&object.manifest).is_empty()) {
+            cluster["unknownImages"] = json!("loaded");
+        }
         // The class depends on each student's own cluster, so the instructor decides whether it matters.
         if objects.iter().any(|object| object.kind == "Ingress") {
             cluster["ingressController"] = json!({"anyClass": true});

@@ -23,6 +23,8 @@ pub struct Registry {
 pub enum UnknownImages {
     #[default]
     StandIn,
+    // Like `StandIn`, and every node has the image, as after `kind load`.
+    Loaded,
     Refused,
 }
 
@@ -50,6 +52,7 @@ impl Registry {
         if image.is_unknown && self.unknown == UnknownImages::Refused {
             image.pull.fails.get_or_insert(PullFailure::NotInLab);
         }
+        image.pull.is_loaded |= image.is_unknown && self.unknown == UnknownImages::Loaded;
         image
     }
 }

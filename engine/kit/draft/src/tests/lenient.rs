@@ -202,6 +202,13 @@ nodes:
 }
 
 #[test]
+fn an_image_of_a_student_need_not_be_pulled() {
+    let solution = web("dnsPolicy: Default").replace("nginx", "example/shop:1");
+    lenient(&solution)
+        .check_manifests(&solution.replace("example/shop:1", "mine, imagePullPolicy: Never"), &[]);
+}
+
+#[test]
 fn the_blanks_of_a_starter_are_left_to_the_students() {
     let menu = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu}}\n---\n";
     let solution = format!("{menu}{}", web("dnsPolicy: Default"));

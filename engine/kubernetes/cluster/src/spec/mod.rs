@@ -73,7 +73,8 @@ pub struct ClusterSpec {
     /// nodes can download them, in addition to labkit's own manifests.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub shelf: BTreeMap<String, String>,
-    /// What happens to an image that neither labkit nor the lab declares. In a lab, the default is `refused`.
+    /// What happens to an image that neither labkit nor the lab declares. In a lab, the default is `refused`. `loaded` is a
+    /// stand-in that every node already has.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unknown_images: Option<labkit_images::UnknownImages>,
     /// The programs that students write in JavaScript, by name. A program runs once it is loaded.
