@@ -140,6 +140,27 @@ fn thorough_a_document_that_cannot_be_applied_is_a_difference() {
 }
 
 #[test]
+fn thorough_accepting_another_kind_of_workload_does_not_accept_one_that_crashes() {
+    let spec = |image: &str| format!("spec: {{containers: [{{name: web, image: {image}}}]}}");
+    let deployment = |image: &str| {
+        let template = format!("{{metadata: {{labels: {{a: b}}}}, {}}}", spec(image));
+        format!(
+            "{MODEL}---\n{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web}}, spec: {{selector: {{matchLabels: {{a: b}}}}, template: {template}}}}}"
+        )
+    };
+    let home = Home::new();
+    home.write(
+        "model.yaml",
+        format!("{MODEL}---\n{{apiVersion: v1, kind: Pod, metadata: {{name: web}}, {}}}", spec("nginx")),
+    );
+    home.run(&["new", "lab", "menu", "--solution", "model.yaml"]).exits_with(0);
+    home.write("class/fine/web.yaml", deployment("nginx"));
+    home.write("class/crash/web.yaml", deployment("busybox"));
+    at_desk(&home, "s fine\nr\nw 1\n").out_has(&["New check: All pods run or complete"]);
+    assert_eq!(points(&home), ["crash 1", "fine 3"]);
+}
+
+#[test]
 fn thorough_an_added_field_and_a_missing_object_can_be_mistakes() {
     let pod = |more: &str| {
         format!(

@@ -38,7 +38,9 @@ use labkit_test_translations as _;
 pub use availability::Availability;
 pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry, PageEntry};
 pub use earlier_run::{EARLIER_RUNS_MAX, EarlierRun, WorkItem, origin_of};
-pub use facts::{Decision, Exception, FACTS_FILE, Facts, FactsKind, PART_OF, Ruling, check_to_yaml, hash_of};
+pub use facts::{
+    Decision, Exception, FACTS_FILE, Facts, FactsKind, PART_OF, PODS_WORK, Ruling, check_to_yaml, hash_of,
+};
 pub use key_seed::KeySeed;
 pub use lab::{Lab, PictureView};
 pub use load::{

@@ -22,6 +22,9 @@ pub const FACTS_FILE: &str = "facts.yaml";
 /// The field of a fact with the id of the fact or check that it details. A check has no such field.
 pub const PART_OF: &str = "partOf";
 
+/// The id of the fact that all pods work, whichever workloads they belong to.
+pub const PODS_WORK: &str = "pods-work";
+
 /// Ends a chain of parts, which an edit can turn into a circle.
 const DEPTH_MAX: usize = 8;
 
@@ -142,13 +145,20 @@ impl Facts {
     pub fn exceptions_of(&self, id: &str) -> Vec<&Exception> {
         let is_required = self.requires(id);
         let all = self.decisions.iter().flat_map(|decision| &decision.exceptions);
-        all.filter(|value| value.of == id && value.is_right == is_required).collect()
+        let mut values: Vec<&Exception> = Vec::new();
+        for value in all.filter(|value| value.of == id && value.is_right == is_required) {
+            if !values.contains(&value) {
+                values.push(value);
+            }
+        }
+        values
     }
 
     /// Returns the check that the decisions make of a fact.
     pub fn check_of(&self, id: &str) -> Option<Value> {
         let fact = self.find(id)?;
         let mut check = match (self.requires(id), &self.exceptions_of(id)[..]) {
+            (true, []) if self.is_implied(fact) => return None,
             (true, []) => fact.clone(),
             (true, values) => exceptions::allowing(fact, values),
             (false, []) => return None,
@@ -156,6 +166,17 @@ impl Facts {
         };
         check.remove(PART_OF);
         Some(check)
+    }
+
+    /// Whether a fact only asks for an object that another check needs anyway.
+    fn is_implied(&self, fact: &Value) -> bool {
+        let [(alias, _)] = fact["some"].entries()[..] else { return false };
+        let needs_object = |other: &Value| {
+            other["id"] != fact["id"]
+                && other["some"].get(alias).is_some()
+                && self.requires(other["id"].text())
+        };
+        fact["has"].is_string() && self.facts.iter().any(needs_object)
     }
 
     /// Whether the decisions want a check in `lab.yaml`.
@@ -279,6 +300,17 @@ mod tests {
                 size(json!({"$not": {"$oneOf": [3, 4]}}))
             )
         );
+    }
+
+    #[test]
+    fn a_missing_object_gets_a_check_once_no_other_needs_it() {
+        let some = json!({"web": "services -A"});
+        let mut facts = facts(vec![decision("wrong/a", &["there"], &[])]);
+        facts.facts =
+            vec![json!({"id": "probe", "some": some}), json!({"id": "there", "some": some, "has": "${web}"})];
+        assert_eq!(facts.check_of("there"), None);
+        facts.decisions.push(decision("right/b", &[], &["probe"]));
+        assert_eq!(facts.check_of("there").as_ref(), facts.find("there"));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! use, where they are placed, and whether their data survives them.
 
 use labkit_api::json::Json;
+use labkit_course::PODS_WORK;
 use labkit_lint::effect::kind_of;
 use labkit_lint::effect::workloads::pod_pointer;
 use labkit_text::text;
@@ -21,6 +22,17 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
         applied("applied", text!("The cluster accepts all manifests"), "all"),
         applied("namespaces", text!("The manifests define the namespaces that they use"), "namespaces"),
     ];
+    // The other goals are about the solution's kinds of workloads, and students may choose others. A CronJob always has a new pod.
+    let has_workload =
+        task.objects.iter().any(|object| object.origin != Origin::Given && object.keeps_running());
+    if has_workload && task.objects.iter().all(|object| object.kind != "CronJob") {
+        let working = json!({"pods": {"of": "pods -A", "are": "Working"}});
+        goals.push(
+            Goal::without_subject(PODS_WORK, text!("All pods run or complete"), working)
+                .into_guard()
+                .into_fact(),
+        );
+    }
     for workload in task.objects.iter().filter(|object| object.pod_spec().is_some()) {
         let is_written = workload.origin != Origin::Given;
         if workload.kind == "CronJob" {

@@ -49,6 +49,9 @@ impl Desk {
         for deviation in &work.deviations {
             decision.work.clone_from(&deviation.work);
             let is_right = !mistakes.contains(&deviation.id);
+            if !is_right && self.fails_through_other_mistake(deviation) {
+                continue;
+            }
             if let Some(exception) = self.exception(deviation, is_right)? {
                 decision.exceptions.push(exception);
                 continue;
@@ -75,6 +78,13 @@ impl Desk {
         let changes = self.store(facts, None).map_err(Refusal::Other)?;
         self.new_examples.insert(example, student.to_owned());
         Ok(changes)
+    }
+
+    /// Whether a missing object is accepted in itself, but a later check needs it. Marking it then contradicts nothing.
+    fn fails_through_other_mistake(&self, deviation: &Deviation) -> bool {
+        !deviation.consequences.is_empty()
+            && matches!(self.facts.ruling(&deviation.id, false), Ruling::Accepted(_))
+            && matches!(self.ruling(deviation), Ruling::Mistake(_))
     }
 
     /// Returns the exception that a verdict on a difference needs, so that the field's other values keep their verdicts.

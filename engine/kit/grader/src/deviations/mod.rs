@@ -7,7 +7,7 @@ mod own_value;
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_api::json::Json;
-use labkit_course::{Facts, LabFolder, PART_OF, Ruling, Submission, hash_of};
+use labkit_course::{Facts, LabFolder, PART_OF, PODS_WORK, Ruling, Submission, hash_of};
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::written::written;
 use labkit_objects::Object;
@@ -68,6 +68,13 @@ impl Model {
             work.deviations.extend(self.missing_object(alias, &following, is_check));
         }
         failed.retain(|check| !missing.iter().any(|alias| self.uses(&check.id, alias)));
+        // A workload that does not run explains its pods already.
+        let is_about_running = |check: &&CheckReport| {
+            self.facts().find(&check.id).is_some_and(|fact| fact.get("runs").is_some())
+        };
+        if !is_check(PODS_WORK) && failed.iter().any(is_about_running) {
+            failed.retain(|check| check.id != PODS_WORK);
+        }
         let is_detail = |id: &str| {
             self.facts().lineage(id).skip(1).any(|whole| failed.iter().any(|check| check.id == whole))
         };
@@ -138,7 +145,7 @@ impl Model {
         let mut consequences: Vec<String> = following.iter().map(|check| check.id.clone()).collect();
         consequences.retain(|check| is_check(check) && *check != id);
         let exists = json!({"id": id, "title": title, "points": 1, "some": {alias: self.selection(alias)}, "has": format!("${{{alias}}}")});
-        let new_fact = consequences.is_empty().then_some(exists);
+        let new_fact = Some(exists);
         Some(Deviation {
             id,
             title,
@@ -205,7 +212,7 @@ fn ruling_for_class<'a>(facts: &'a Facts, checks: &[String], deviation: &Deviati
     }
     let mut consequences = deviation.consequences.iter().map(|id| of(id));
     match of(&deviation.id) {
-        Ruling::Open
+        Ruling::Open | Ruling::Accepted(_)
             if let Some(mistake) = consequences.find(|ruling| matches!(ruling, Ruling::Mistake(_))) =>
         {
             mistake

@@ -35,8 +35,10 @@ fn project(patterns: &[&Value], value: &Value, words: &mut Vec<String>) -> Value
             json!({"$exactly": Vec::from_iter(items.iter().map(|item| project(&patterns, item, words)))})
         }
         Value::Object(fields) => {
-            // A mapping that a pattern does not go into counts as a whole.
-            if names.is_empty() {
+            // A mapping that a pattern does not go into counts as a whole, unless it is only counted.
+            let is_only_counted =
+                !patterns.is_empty() && patterns.iter().all(|pattern| **pattern == json!({}));
+            if names.is_empty() && !is_only_counted {
                 names.extend(fields.keys().map(String::as_str));
             }
             let mut projected = Map::new();
@@ -76,5 +78,9 @@ mod tests {
         assert!(compare(&value.fields, &pod("other", &commands)).is_match());
         assert!(!compare(&value.fields, &pod("one", &[json!(["sleep", "3", "4"]), Value::Null])).is_match());
         assert_eq!(of(&pattern, &pod("one", &[Value::Null])).unwrap().shown, None);
+        assert_eq!(
+            of(&json!({"spec": {"containers": [{}, {}]}}), &pod("one", &commands[..1])).unwrap().shown,
+            None
+        );
     }
 }

@@ -178,7 +178,7 @@ impl Doubt {
                 "labkit has guessed an encoding, and a wrong guess could have cost points. If a text or a name is garbled, convert it to UTF-8 and grade again. Otherwise, which points count?"
             ),
             Doubt::UndecidedDifferences => text!(
-                "The work differs from the solution, and labkit cannot tell whether your task allows that. To decide by a few examples, grade this lab with --out and --desk. Or do the drafted checks count as they are?"
+                "The work differs from the solution, and labkit cannot tell whether your task allows that. To decide by a few examples, open the desk: on the wall, or with --out and --desk. Or do the drafted checks count as they are?"
             ),
         }
     }

@@ -35,7 +35,7 @@ with_pod_traits! {
         pub of: ObjectRef,
         /// The state of the pods. Restarted means since the start of the task or the trial. Answered means that another
         /// pod has answered the latest request that the pod has sent to it. Persistent means that a container keeps data in the
-        /// volume of a claim.
+        /// volume of a claim. Working means Ready or Succeeded.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub are: Option<PodState>,
         /// The number of objects that must match. By default, all must match, and there must be one.
@@ -59,6 +59,7 @@ pub enum PodState {
     Restarted,
     Answered,
     Persistent,
+    Working,
     Succeeded,
     Failed,
     Terminating,
@@ -77,6 +78,7 @@ impl PodState {
             PodState::Pending => pod.phase() == "Pending",
             PodState::Running => pod.phase() == "Running" && run.is_running(pod),
             PodState::Ready => run.is_ready(pod),
+            PodState::Working => run.is_ready(pod) || pod.phase() == "Succeeded",
             PodState::Restarted => {
                 let mut containers = pod.status().container_statuses.iter().flatten();
                 containers.any(|container| has_restarted(container, run.task_start_date()))
@@ -96,7 +98,7 @@ impl PodState {
         let node = || Fact::of_field(".spec.nodeName", pod.spec().node_name.as_deref());
         let status = || Fact::new(text!("status", context = "of a pod"), pod_status(pod));
         let facts = match self {
-            PodState::Running | PodState::Ready => return unready(pod),
+            PodState::Running | PodState::Ready | PodState::Working => return unready(pod),
             PodState::Unscheduled => vec![node().wanting(Datum::Nothing)],
             PodState::Scheduled => vec![node().wanting(text!("any value"))],
             PodState::Restarted => {
