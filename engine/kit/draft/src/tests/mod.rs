@@ -138,7 +138,7 @@ spec:
 #[test]
 fn students_choose_names_labels_and_programs() {
     let lab = drafted(Work::default(), manifests(SHOP));
-    lab.has(&["cluster: local\n", "deployment: deployments -A"]);
+    lab.has(&["preset: local", "deployment: deployments -A"]);
     let choices = [
         ("shop", "store"),
         ("page", "site"),
