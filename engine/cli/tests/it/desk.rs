@@ -157,7 +157,8 @@ fn thorough_accepting_another_kind_of_workload_does_not_accept_one_that_crashes(
     home.write("class/fine/web.yaml", deployment("nginx"));
     home.write("class/crash/web.yaml", deployment("busybox"));
     at_desk(&home, "s fine\nr\nw 1\n").out_has(&["New check: All pods run or complete"]);
-    assert_eq!(points(&home), ["crash 1", "fine 3"]);
+    assert_eq!(points(&home), ["crash 1", "fine 2"]);
+    assert!(home.read("out/summary.json").contains("\"pointsMax\": 2"));
 }
 
 #[test]
