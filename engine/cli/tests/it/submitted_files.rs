@@ -109,3 +109,11 @@ fn a_copy_is_graded_again_only_if_it_has_all_files_that_the_lab_checks() {
     let graded = grade_after("k8s/kustomization.yaml", "run.sh");
     assert!(graded["points"] == 8 && graded.to_string().contains("lacks run.sh"), "{graded:#}");
 }
+
+#[test]
+fn a_list_of_files_in_an_upload_does_not_replace_a_file() {
+    let home = home_with_lab();
+    write_repository(&home, "class/denied");
+    home.write("class/denied/submitted-files.labkit", "README.md: missing\n");
+    assert_eq!(row(&home.json(&["grade", "./cafe", "class"]), "denied")["points"], 7);
+}

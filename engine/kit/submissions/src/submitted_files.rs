@@ -47,11 +47,15 @@ impl FoundFiles {
         let top = index.top(&wanted, &lab.metadata.name, path.join(".git").exists());
         let mut kept = index.0.get(format!("{top}{KEPT_FILES}").as_str()).and_then(|file| read_kept(file));
         for path in wanted {
-            let file = kept.as_mut().and_then(|kept| kept.remove(path));
-            let file = file.unwrap_or_else(|| {
+            let kept_file = kept.as_mut().and_then(|kept| kept.remove(path));
+            if kept_file.is_none() {
                 found.not_kept.push(path.to_owned());
-                found.read(&index, top, path, lab)
-            });
+            }
+            // Prefer the file itself, because a student could write a list that denies it.
+            let file = match kept_file {
+                Some(file) if !index.has(&format!("{top}{}", to_nfc(path.as_ref()))) => file,
+                _ => found.read(&index, top, path, lab),
+            };
             found.files.insert(path.to_owned(), file);
         }
         found
