@@ -1,4 +1,4 @@
-//! The desk on the wall. Each request opens it anew, so it follows the lab's files and the latest run of the grader.
+//! The desk on the wall. Each request opens it again, so it follows the lab's files and the latest run of the grader.
 
 use labkit_gradebook::Remedy;
 use labkit_grader::AS_DRAFTED;

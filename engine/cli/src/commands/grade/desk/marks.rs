@@ -1,4 +1,4 @@
-//! Marks by hand in the terminal: shows a submission's rubrics, and reads the answers that change them.
+//! Marks by hand in a terminal: prints the rubrics of a submission, and parses the commands that change them.
 
 use labkit_gradebook::{RubricItem, WHOLE_SUBMISSION, parse_points, signed};
 use labkit_grader::desk::{Action, ItemView, MarkEdit, Reach, RubricView};
