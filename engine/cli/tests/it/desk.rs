@@ -140,6 +140,17 @@ fn thorough_a_document_that_cannot_be_applied_is_a_difference() {
 }
 
 #[test]
+fn thorough_a_decision_does_not_cover_the_same_objects_with_an_invalid_document() {
+    let home = class();
+    home.write(
+        "class/torn/menu.yaml",
+        home.read("class/name/menu.yaml") + "---\napiVersion: v1\nkind: [Pod\n",
+    );
+    at_desk(&home, "s name\nr\n");
+    assert_eq!(points(&home)[3..], ["name 1", "same 1", "torn -"]);
+}
+
+#[test]
 fn thorough_accepting_another_kind_of_workload_does_not_accept_one_that_crashes() {
     let spec = |image: &str| format!("spec: {{containers: [{{name: web, image: {image}}}]}}");
     let deployment = |image: &str| {

@@ -96,7 +96,7 @@ impl Model {
             added.retain(|new| self.facts().find(&new.id).is_none());
             work.deviations.append(&mut added);
         }
-        let hash = hash_of(&json!(submission.steps));
+        let hash = hash_of(&json!([submission.steps, submission.unapplied, submission.files]));
         work.deviations.iter_mut().for_each(|deviation| deviation.work.clone_from(&hash));
         work.pods = pods(objects);
         report.bugs.clone()
